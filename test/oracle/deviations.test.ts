@@ -1,10 +1,13 @@
-// Tests the comparison itself: marking an exchange as a deviation must not exempt it from checking.
+// Tests the comparison itself: marking an exchange as a deviation must not exempt it from checking, and
+// equal responses must still have the errors that their step expects.
 import t from 'tap'
-import type { Exchange } from '../support/requests/session.js'
+import { ErrorCode } from '../../src/protocol/errors.js'
+import { type Exchange, Session } from '../support/requests/session.js'
+import type { RequestOutcome } from '../support/wire-client.js'
 import { scripts } from './scripts/index.js'
 import { assertSameResponses } from './support/assert-responses.js'
 import { deviationsIn } from './support/deviations.js'
-import { readDeviations, readRecording } from './support/recordings.js'
+import { readDeviations, readRecording, writeRecording } from './support/recordings.js'
 
 /** Returns the labels of the exchanges that fail the comparison. */
 function failures(actual: Exchange[], kafka: Exchange[], expected: Exchange[]): unknown[] {
@@ -42,4 +45,56 @@ t.test('a deviation must be marked, documented, recorded and still present', asy
   t.strictSame(failures([marked], [kafka], []), ['exchange 1'], 'not recorded')
   t.strictSame(failures([marked], [unmarked], [marked]), ['request'], 'same response as Kafka')
   t.strictSame(failures([kafka], [kafka], [marked]), ['exchange 1'], 'obsolete expected response')
+})
+
+/** Returns the exchanges that a session reports for one step. It opens no connection. */
+function step(label: string, outcome: RequestOutcome): Exchange[] {
+  const exchanges: Exchange[] = []
+  new Session('127.0.0.1', 0, (exchange) => exchanges.push(exchange)).record(label, outcome)
+  return exchanges
+}
+
+/** Builds a response with one partition for each error code. */
+function responseWith(...codes: number[]): RequestOutcome {
+  const partitions = codes.map((partitionErrorCode) => ({ partitionErrorCode }))
+  return { kind: 'response', body: { topics: [{ partitions }] }, bytes: Buffer.alloc(0) }
+}
+
+t.test('a recording must have the errors that its step expects', async (t) => {
+  const outcomes: Record<string, RequestOutcome> = {
+    empty: responseWith(),
+    success: responseWith(ErrorCode.NONE),
+    fenced: responseWith(ErrorCode.NONE, ErrorCode.PRODUCER_FENCED),
+    both: responseWith(ErrorCode.PRODUCER_FENCED, ErrorCode.INVALID_REQUEST),
+    closed: { kind: 'closed' },
+    silence: { kind: 'silence' },
+  }
+  const accepted = {
+    NONE: ['success'],
+    PRODUCER_FENCED: ['fenced'],
+    'INVALID_REQUEST and PRODUCER_FENCED': ['both'],
+    ANY_ERROR: ['fenced', 'both'],
+    CLOSED: ['closed'],
+    SILENCE: ['silence'],
+    'NONE, v2+ PRODUCER_FENCED': ['fenced'],
+    'NONE, v3+ PRODUCER_FENCED': ['success'],
+    'v3+ PRODUCER_FENCED': Object.keys(outcomes),
+  }
+  for (const [expectation, names] of Object.entries(accepted)) {
+    const passing = Object.keys(outcomes).filter((name) => {
+      const actual = step(`late [${expectation}]: EndTxn v2`, outcomes[name]!)
+      const recording = step('late: EndTxn v2', outcomes[name]!)
+      return failures(actual, recording, []).length === 0
+    })
+    t.strictSame(passing, names, expectation)
+  }
+  t.throws(() => step('late [NONE, v3+ FENCED]', responseWith()), /Unknown error FENCED/)
+})
+
+t.test('the recorder refuses a response that contradicts its step', async (t) => {
+  await t.rejects(
+    writeRecording('contradicted', step('late [PRODUCER_FENCED]', responseWith(ErrorCode.NONE))),
+    /late: expected PRODUCER_FENCED, but got NONE/,
+  )
+  await t.rejects(readRecording('contradicted'), { code: 'ENOENT' })
 })

@@ -111,7 +111,7 @@ const quorumCases: readonly AuthorizationCase[] = [
 export const nodeCases: readonly AuthorizationCase[] = [
   ...quorumCases,
   {
-    label: 'an unknown node',
+    label: 'a wrong cluster id',
     api: 'BrokerRegistration',
     version: 4,
     body: {
@@ -137,7 +137,7 @@ export const nodeCases: readonly AuthorizationCase[] = [
     },
   },
   {
-    label: 'an unknown node',
+    label: 'no partitions',
     api: 'AlterPartition',
     version: 3,
     body: { brokerId: unknownNodeId, brokerEpoch: 1, topics: [] },

@@ -52,10 +52,12 @@ export const aclRules: Script = {
       await create(t, 'an existing ACL', version, name)
     }
     await create(t, 'every resource type', 3, ...KINDS)
-    await create(t, 'unusual but valid ACLs', 3, ...UNUSUAL)
-    await create(t, 'invalid ACLs and a valid one', 3, ...INVALID, { resourceName: 'beside' })
+    await create(t, 'unusual but valid ACLs [NONE]', 3, ...UNUSUAL)
+    await create(t, 'invalid ACLs and a valid one [ANY_ERROR]', 3, ...INVALID, {
+      resourceName: 'beside',
+    })
     for (const wrong of FILTER_ONLY) {
-      const label = `${JSON.stringify(wrong)} and a valid ACL`
+      const label = `${JSON.stringify(wrong)} and a valid ACL [ANY_ERROR]`
       await create(t, label, 3, wrong, { resourceName: 'beside nonsense' })
     }
     await awaitResources(t, { resourceNameFilter: 'beside' }, 1)
@@ -84,7 +86,7 @@ export const aclRules: Script = {
     const tooMany = creationsOf([...many, { resourceName: '' }])
     const { results } = await t.requestUnrecorded(ApiKey.CreateAcls, 3, tooMany, LONG_TIMEOUT)
     const ends = { results: [results[0], results.at(-1)] }
-    t.record('first and last result of an oversized request', {
+    t.record('first and last result of an oversized request [ANY_ERROR]', {
       kind: 'response',
       body: ends,
       bytes: Buffer.alloc(0),
@@ -98,8 +100,20 @@ export const aclRules: Script = {
     )
     await t.requestUnrecorded(ApiKey.CreateAcls, 3, creationsOf(many.slice(MAX_ACLS)), LONG_TIMEOUT)
     await awaitResources(t, {}, MAX_ACLS + 1)
-    await remove(t, 'too many', 3, { resourceTypeFilter: TOPIC }, { hostFilter: 'none' })
-    await remove(t, 'too many by two filters', 3, { resourceNameFilter: 'many-0' }, {})
+    await remove(
+      t,
+      'too many [INVALID_REQUEST]',
+      3,
+      { resourceTypeFilter: TOPIC },
+      { hostFilter: 'none' },
+    )
+    await remove(
+      t,
+      'too many by two filters [INVALID_REQUEST]',
+      3,
+      { resourceNameFilter: 'many-0' },
+      {},
+    )
     await describe(t, 'an ACL that was not deleted', 3, { resourceNameFilter: 'many-0' })
   },
 }
@@ -109,6 +123,7 @@ const LONG_TIMEOUT = { timeoutMs: 120_000 }
 
 const KINDS = [
   { resourceName: '*' },
+  { resourceName: 'ord' },
   { resourceName: 'ord', resourcePatternType: PREFIXED },
   { resourceName: '*', resourcePatternType: PREFIXED, permissionType: DENY },
   { resourceType: GROUP, resourceName: 'billing', principal: 'User:*', operation: ALL },
@@ -124,7 +139,6 @@ const UNUSUAL = [
   { principal: 'alice:' },
   { host: '::1' },
   { host: '0:0:0:0:0:0:0:1' },
-  { host: '' },
   { host: 'no host' },
   { resourceName: 'a\u0000b\nc' },
   { resourceName: ' ' },
@@ -136,6 +150,7 @@ const UNUSUAL = [
 const INVALID = [
   { principal: 'alice' },
   { principal: '' },
+  { host: '' },
   { resourceName: '' },
   { resourceType: CLUSTER },
   { resourceType: CLUSTER, resourceName: '' },
@@ -157,6 +172,7 @@ const FILTER_ONLY = [
 ]
 
 const FILTERS = {
+  'a host': { hostFilter: '::1' },
   'a literal name': { resourceNameFilter: 'orders', patternTypeFilter: LITERAL },
   'a prefix': { resourceNameFilter: 'ord', patternTypeFilter: PREFIXED },
   'a name with any pattern type': { resourceNameFilter: 'ord' },
@@ -165,7 +181,6 @@ const FILTERS = {
   'an unknown pattern': { patternTypeFilter: UNKNOWN },
   'an unknown operation': { operation: UNKNOWN },
   'an unknown permission': { permissionType: UNKNOWN },
-  'a host': { hostFilter: '::1' },
   'a principal': { principalFilter: 'User:*' },
   'an empty name': { resourceNameFilter: '' },
   denials: { permissionType: DENY },

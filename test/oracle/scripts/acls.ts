@@ -37,8 +37,8 @@ export const acls: Script = {
   name: 'acls',
   async run(t) {
     for (const version of versionsOf(ApiKey.DescribeAcls)) {
-      await describe(t, 'a topic', version)
-      await describe(t, 'everything', version, {
+      await describe(t, 'a topic [SECURITY_DISABLED]', version)
+      await describe(t, 'everything [SECURITY_DISABLED]', version, {
         resourceTypeFilter: 1,
         resourceNameFilter: null,
         patternTypeFilter: 1,
@@ -48,10 +48,10 @@ export const acls: Script = {
     }
     for (const version of versionsOf(ApiKey.CreateAcls)) {
       await create(t, 'nothing', version)
-      await create(t, 'one', version, {})
+      await create(t, 'one [SECURITY_DISABLED]', version, {})
       await create(
         t,
-        'two ACLs, one with an invalid principal',
+        'two ACLs, one with an invalid principal [SECURITY_DISABLED]',
         version,
         {},
         { principal: 'alice' },
@@ -61,7 +61,7 @@ export const acls: Script = {
       await remove(t, 'nothing', version)
       await remove(
         t,
-        'two filters, one for any resource type',
+        'two filters, one for any resource type [SECURITY_DISABLED]',
         version,
         {},
         { resourceTypeFilter: 1 },

@@ -22,12 +22,24 @@ export const apiVersions: Script = {
       for (const bad of ['', ' x', 'a b', '-a', 'ü']) {
         const name = { ...SOFTWARE, clientSoftwareName: bad }
         const number = { ...SOFTWARE, clientSoftwareVersion: bad }
-        await t.request(`software name '${bad}'`, ApiKey.ApiVersions, version, name, {
-          on: 'software',
-        })
-        await t.request(`software version '${bad}'`, ApiKey.ApiVersions, version, number, {
-          on: 'software',
-        })
+        await t.request(
+          `software name '${bad}' [INVALID_REQUEST]`,
+          ApiKey.ApiVersions,
+          version,
+          name,
+          {
+            on: 'software',
+          },
+        )
+        await t.request(
+          `software version '${bad}' [INVALID_REQUEST]`,
+          ApiKey.ApiVersions,
+          version,
+          number,
+          {
+            on: 'software',
+          },
+        )
       }
     }
     const { clusterId } = await t.requestUnrecorded(ApiKey.Metadata, 12, { topics: [] })
@@ -39,7 +51,7 @@ export const apiVersions: Script = {
     }
     const client = t.connection('newer')
     t.record(
-      'a future version: ApiVersions v99',
+      'a future version: ApiVersions v99 [UNSUPPORTED_VERSION]',
       await client.sendBytes(ApiKey.ApiVersions, 3, [Buffer.from([1, 1, 0])], {
         headerApiVersion: 99,
       }),
@@ -53,7 +65,7 @@ export const apiVersions: Script = {
           headerApiVersion: version,
           timeoutMs: 5_000,
         })
-      t.record(`a future version: ${api.name}`, response)
+      t.record(`a future version: ${api.name} [CLOSED]`, response)
     }
   },
 }

@@ -117,10 +117,13 @@ async function fetchSession(t: Session, acls: UserAcls, topicId: string): Promis
   const { sessionId } = await request('a session', { sessionEpoch: 0 })
   const next = { sessionId, topics: [] }
   await acls.set()
-  await request('after the ACL is deleted', { ...next, sessionEpoch: 1 })
-  await request('still without the ACL', { ...next, sessionEpoch: 2 })
+  await request('after the ACL is deleted [TOPIC_AUTHORIZATION_FAILED]', {
+    ...next,
+    sessionEpoch: 1,
+  })
+  await request('still without the ACL [TOPIC_AUTHORIZATION_FAILED]', { ...next, sessionEpoch: 2 })
   await acls.set('topic_read')
-  await request('after the ACL is restored', { ...next, sessionEpoch: 3 })
+  await request('after the ACL is restored [NONE]', { ...next, sessionEpoch: 3 })
   await produceTo(t, 'mine', batchOf(['a']))
   await request('a new record', { ...next, sessionEpoch: 4 })
 }
@@ -129,14 +132,14 @@ async function fetchSession(t: Session, acls: UserAcls, topicId: string): Promis
 async function longPoll(t: Session, acls: UserAcls, topicId: string): Promise<void> {
   const partitions = [{ partition: 0, fetchOffset: 1, partitionMaxBytes: 1000 }]
   const body = fetchBody(topicId, { maxWaitMs: 10_000, topics: [{ topicId, partitions }] })
-  const waiting = t.request('a waiting fetch', ApiKey.Fetch, 18, body, ALICE)
+  const waiting = t.request('a waiting fetch [NONE]', ApiKey.Fetch, 18, body, ALICE)
   await acls.set()
   await produceTo(t, 'mine', batchOf(['b']))
   await waiting
-  await t.request('repeated', ApiKey.Fetch, 18, body, ALICE)
+  await t.request('repeated [TOPIC_AUTHORIZATION_FAILED]', ApiKey.Fetch, 18, body, ALICE)
   // With acks=0, the broker reports the error by closing the connection.
   const unacknowledged = produceBody(12, { name: 'mine', topicId }, batchOf(['a']), { acks: 0 })
-  await t.request('acks=0', ApiKey.Produce, 12, unacknowledged, ALICE)
+  await t.request('acks=0 [CLOSED]', ApiKey.Produce, 12, unacknowledged, ALICE)
 }
 
 async function consumer(t: Session, acls: UserAcls): Promise<void> {
@@ -157,14 +160,30 @@ async function consumer(t: Session, acls: UserAcls): Promise<void> {
   await member.acknowledge('acknowledges its partition', ALICE)
   await acls.set('group_read')
   await member.heartbeat('heartbeats without topic access', {}, ALICE)
-  await member.heartbeat('resends its subscription', { subscribedTopicNames: ['mine'] }, ALICE)
-  await t.request('without topic access', ApiKey.OffsetCommit, 9, commit, ALICE)
+  await member.heartbeat(
+    'resends its subscription [TOPIC_AUTHORIZATION_FAILED]',
+    { subscribedTopicNames: ['mine'] },
+    ALICE,
+  )
+  await t.request(
+    'without topic access [TOPIC_AUTHORIZATION_FAILED]',
+    ApiKey.OffsetCommit,
+    9,
+    commit,
+    ALICE,
+  )
   await acls.set('topic_read')
-  await member.heartbeat('heartbeats without group access', {}, ALICE)
-  await t.request('without group access', ApiKey.OffsetCommit, 9, commit, ALICE)
+  await member.heartbeat('heartbeats without group access [GROUP_AUTHORIZATION_FAILED]', {}, ALICE)
+  await t.request(
+    'without group access [GROUP_AUTHORIZATION_FAILED]',
+    ApiKey.OffsetCommit,
+    9,
+    commit,
+    ALICE,
+  )
   await acls.set('group_read', 'topic_read')
-  await member.heartbeat('heartbeats with access restored', {}, ALICE)
-  await t.request('with all required ACLs', ApiKey.OffsetCommit, 9, commit, ALICE)
+  await member.heartbeat('heartbeats with access restored [NONE]', {}, ALICE)
+  await t.request('with all required ACLs [NONE]', ApiKey.OffsetCommit, 9, commit, ALICE)
 }
 
 /** A regex subscription matches only the topics that the member may describe. */
@@ -207,11 +226,17 @@ async function transaction(
   await t.request('an authorized partition', ApiKey.AddPartitionsToTxn, 3, added, ALICE)
   await write('a batch', 0)
   await acls.set('transaction_write')
-  await write('an unauthorized topic', 2)
-  await t.request('an unauthorized partition', ApiKey.AddPartitionsToTxn, 3, added, ALICE)
+  await write('an unauthorized topic [TOPIC_AUTHORIZATION_FAILED]', 2)
+  await t.request(
+    'an unauthorized partition [TOPIC_AUTHORIZATION_FAILED]',
+    ApiKey.AddPartitionsToTxn,
+    3,
+    added,
+    ALICE,
+  )
   await acls.set('topic_write')
-  await write('an unauthorized transactional id', 2)
-  await end('an unauthorized transactional id')
+  await write('an unauthorized transactional id [TRANSACTIONAL_ID_AUTHORIZATION_FAILED]', 2)
+  await end('an unauthorized transactional id [TRANSACTIONAL_ID_AUTHORIZATION_FAILED]')
   await acls.set('transaction_write')
-  await end('an authorized transactional id')
+  await end('an authorized transactional id [NONE]')
 }

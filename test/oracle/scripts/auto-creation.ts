@@ -21,7 +21,7 @@ async function create(t: Session, version: number): Promise<void> {
   const name = topicName('auto', version)
   const allow = version >= 4 && { allowAutoTopicCreation: true }
   const body = { topics: [{ name }], ...allow }
-  await t.request('a missing topic', ApiKey.Metadata, version, body, {
+  await t.request('a missing topic [UNKNOWN_TOPIC_OR_PARTITION]', ApiKey.Metadata, version, body, {
     deviation: 'usable-at-once',
   })
   await t.request('after its creation', ApiKey.Metadata, version, body, {
@@ -45,10 +45,10 @@ async function invalidNames(t: Session): Promise<void> {
     { topics: [{ name: 'auto.a_b' }], allowAutoTopicCreation: true },
     { until: topicExists },
   )
-  await request('a colliding topic name', 'auto_a.b')
-  await request('repeated', 'auto_a.b')
-  await request('the metadata log', '__cluster_metadata')
-  await request('an invalid topic name', 'a b')
+  await request('a colliding topic name [UNKNOWN_TOPIC_OR_PARTITION]', 'auto_a.b')
+  await request('repeated [UNKNOWN_TOPIC_OR_PARTITION]', 'auto_a.b')
+  await request('the metadata log [UNKNOWN_TOPIC_OR_PARTITION]', '__cluster_metadata')
+  await request('an invalid topic name [INVALID_TOPIC_EXCEPTION]', 'a b')
 }
 
 async function createInternal(t: Session, name: string): Promise<void> {

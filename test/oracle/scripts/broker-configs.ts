@@ -30,14 +30,20 @@ export const brokerConfigurations: Script = {
     await change(t)
     for (const [label, name, ...configs] of CHANGES) await alter(t, label, name, configs)
     const deviation = 'clearer-errors'
-    await alter(t, 'a value below the minimum', '1', [[SET, 'log.roll.ms', '0']], { deviation })
+    await alter(
+      t,
+      'a value below the minimum [INVALID_REQUEST]',
+      '1',
+      [[SET, 'log.roll.ms', '0']],
+      { deviation },
+    )
     for (const [key, value] of REJECTED) {
-      await alter(t, `${key}=${value}`, '', [[SET, key, value]], { deviation })
+      await alter(t, `${key}=${value} [INVALID_REQUEST]`, '', [[SET, key, value]], { deviation })
     }
     for (const threads of ['1', '100']) {
       const deviation = 'no-thread-pools'
       const op: Op = [SET, 'num.io.threads', threads]
-      await alter(t, `${threads} threads`, '1', [op], { deviation })
+      await alter(t, `${threads} threads [INVALID_REQUEST]`, '1', [op], { deviation })
     }
     await replaceAll(t)
     await loggers(t)
@@ -102,21 +108,21 @@ async function change(t: Session): Promise<void> {
 }
 
 const CHANGES: readonly (readonly [label: string, name: string, ...ops: Op[]])[] = [
-  ['a non-numeric value', '1', [SET, 'log.cleaner.threads', 'x']],
-  ['out of range', '1', [SET, 'log.cleaner.threads', '-1']],
+  ['a non-numeric value [INVALID_REQUEST]', '1', [SET, 'log.cleaner.threads', 'x']],
+  ['out of range [INVALID_REQUEST]', '1', [SET, 'log.cleaner.threads', '-1']],
   ['an unknown setting', '1', [SET, 'no.such', 'x']],
   ['an unknown setting of a listener', '1', [SET, 'listener.name.plaintext.no.such', 'x']],
   ['append to a list', '1', [APPEND, 'log.cleanup.policy', 'compact']],
   ['subtract from a list', '1', [SUBTRACT, 'log.cleanup.policy', 'delete']],
-  ['append to a non-list', '1', [APPEND, 'num.io.threads', '1']],
-  ['subtract from a non-list', '1', [SUBTRACT, 'num.io.threads', '1']],
-  ['append to an unknown setting', '1', [APPEND, 'no.such', '1']],
-  ['an unknown operation', '1', [9, 'num.io.threads', '1']],
-  ['a read-only setting', '1', [SET, 'node.id', '1']],
-  ['delete a read-only setting', '1', [DELETE, 'node.id', null]],
-  ['TLS without a listener', '1', [SET, 'ssl.keystore.password', 'x']],
+  ['append to a non-list [INVALID_CONFIG]', '1', [APPEND, 'num.io.threads', '1']],
+  ['subtract from a non-list [INVALID_CONFIG]', '1', [SUBTRACT, 'num.io.threads', '1']],
+  ['append to an unknown setting [INVALID_CONFIG]', '1', [APPEND, 'no.such', '1']],
+  ['an unknown operation [INVALID_REQUEST]', '1', [9, 'num.io.threads', '1']],
+  ['a read-only setting [INVALID_REQUEST]', '1', [SET, 'node.id', '1']],
+  ['delete a read-only setting [NONE]', '1', [DELETE, 'node.id', null]],
+  ['TLS without a listener [INVALID_REQUEST]', '1', [SET, 'ssl.keystore.password', 'x']],
   [
-    'listener TLS as a cluster default',
+    'listener TLS as a cluster default [INVALID_REQUEST]',
     '',
     [SET, 'listener.name.plaintext.ssl.keystore.password', 'x'],
   ],
@@ -126,14 +132,27 @@ const CHANGES: readonly (readonly [label: string, name: string, ...ops: Op[]])[]
     '',
     [SET, 'listener.name.plaintext.max.connections', '9'],
   ],
-  ['a non-numeric listener setting', '1', [SET, 'listener.name.plaintext.max.connections', 'x']],
-  ['a null value', '1', [SET, 'log.roll.ms', null]],
-  ['min.insync.replicas', '1', [SET, 'min.insync.replicas', '2']],
+  [
+    'a non-numeric listener setting [INVALID_REQUEST]',
+    '1',
+    [SET, 'listener.name.plaintext.max.connections', 'x'],
+  ],
+  ['a null value [INVALID_REQUEST]', '1', [SET, 'log.roll.ms', null]],
+  ['min.insync.replicas [INVALID_CONFIG]', '1', [SET, 'min.insync.replicas', '2']],
   ['min.insync.replicas of all brokers', '', [SET, 'min.insync.replicas', '2']],
-  ['min.insync.replicas of all brokers, deleted', '', [DELETE, 'min.insync.replicas', null]],
-  ['a non-numeric broker id', 'x', [SET, 'num.io.threads', '8']],
+  [
+    'min.insync.replicas of all brokers, deleted [INVALID_CONFIG]',
+    '',
+    [DELETE, 'min.insync.replicas', null],
+  ],
+  ['a non-numeric broker id [INVALID_REQUEST]', 'x', [SET, 'num.io.threads', '8']],
   ...['consumer', 'share', 'streams'].map(
-    (kind) => [kind, '', [SET, `group.${kind}.assignment.interval.ms`, '15001']] as const,
+    (kind) =>
+      [
+        `${kind} [INVALID_REQUEST]`,
+        '',
+        [SET, `group.${kind}.assignment.interval.ms`, '15001'],
+      ] as const,
   ),
 ]
 
@@ -153,14 +172,16 @@ async function replaceAll(t: Session): Promise<void> {
       resources: [{ resourceType, resourceName, configs }],
       validateOnly: true,
     })
-  await request('a non-numeric value', '1', [{ name: 'log.cleaner.threads', value: 'x' }])
-  await request('a read-only setting', '1', [{ name: 'node.id', value: '1' }])
-  await request('a setting twice', '1', [
+  await request('a non-numeric value [INVALID_REQUEST]', '1', [
+    { name: 'log.cleaner.threads', value: 'x' },
+  ])
+  await request('a read-only setting [INVALID_REQUEST]', '1', [{ name: 'node.id', value: '1' }])
+  await request('a setting twice [INVALID_REQUEST]', '1', [
     { name: 'a', value: '1' },
     { name: 'a', value: '1' },
   ])
-  await request('a null value', '1', [{ name: 'a', value: null }])
-  await request('loggers', '1', [{ name: 'root', value: 'INFO' }], BROKER_LOGGER)
+  await request('a null value [INVALID_REQUEST]', '1', [{ name: 'a', value: null }])
+  await request('loggers [INVALID_REQUEST]', '1', [{ name: 'root', value: 'INFO' }], BROKER_LOGGER)
 }
 
 async function loggers(t: Session): Promise<void> {
@@ -177,13 +198,13 @@ async function loggers(t: Session): Promise<void> {
       options,
     )
   }
-  await request('an unknown logger', '1', [SET, 'no.such', 'INFO'])
-  await request('an unknown logger, deleted', '1', [DELETE, 'no.such', null])
-  await request('append to a logger', '1', [APPEND, 'root', 'INFO'])
-  await request('subtract from a logger', '1', [SUBTRACT, 'root', 'INFO'])
+  await request('an unknown logger [INVALID_CONFIG]', '1', [SET, 'no.such', 'INFO'])
+  await request('an unknown logger, deleted [INVALID_CONFIG]', '1', [DELETE, 'no.such', null])
+  await request('append to a logger [INVALID_REQUEST]', '1', [APPEND, 'root', 'INFO'])
+  await request('subtract from a logger [INVALID_REQUEST]', '1', [SUBTRACT, 'root', 'INFO'])
   await request('the root logger', '1', [SET, 'root', 'INFO'])
   await request('no changes of loggers', '1')
-  await request('loggers of another broker', '9')
-  await request('loggers of an empty broker id', '')
-  await request('loggers of a non-numeric broker id', 'x')
+  await request('loggers of another broker [INVALID_REQUEST]', '9')
+  await request('loggers of an empty broker id [INVALID_REQUEST]', '')
+  await request('loggers of a non-numeric broker id [INVALID_REQUEST]', 'x')
 }

@@ -148,52 +148,58 @@ async function filters(t: Session): Promise<void> {
     await request('an address', ['ip', EXACT, '127.0.0.1'])
     await request('any address', ['ip', SPECIFIED])
   }
-  await describe(t, 'no type', [['', EXACT, 'x']])
-  await describe(t, 'an unknown type', [['group', EXACT, 'x']])
-  await describe(t, 'a type twice', [
+  await describe(t, 'no type [INVALID_REQUEST]', [['', EXACT, 'x']])
+  await describe(t, 'an unknown type [UNSUPPORTED_VERSION]', [['group', EXACT, 'x']])
+  await describe(t, 'a type twice [INVALID_REQUEST]', [
     ['user', EXACT, 'x'],
     ['user', SPECIFIED],
   ])
-  await describe(t, 'an address and a user', [
+  await describe(t, 'an address and a user [INVALID_REQUEST]', [
     ['ip', SPECIFIED],
     ['user', SPECIFIED],
   ])
-  await describe(t, 'an exact match without a name', [['user', EXACT]])
-  await describe(t, 'a default with a name', [['user', DEFAULT, 'x']])
-  await describe(t, 'any with a name', [['user', SPECIFIED, 'x']])
-  await describe(t, 'an unknown match type', [['user', 3]])
+  await describe(t, 'an exact match without a name [INVALID_REQUEST]', [['user', EXACT]])
+  await describe(t, 'a default with a name [INVALID_REQUEST]', [['user', DEFAULT, 'x']])
+  await describe(t, 'any with a name [INVALID_REQUEST]', [['user', SPECIFIED, 'x']])
+  await describe(t, 'an unknown match type [INVALID_REQUEST]', [['user', 3]])
 }
 
 async function invalidAlterations(t: Session): Promise<void> {
   const user = { user: 'carol' }
   const rate = { producer_byte_rate: 1 }
   await alter(t, 'nothing', [])
-  await alter(t, 'an entity without a type', [[{}, rate]])
-  await alter(t, 'an unknown type', [[{ group: 'g' }, rate]])
-  await alter(t, 'an empty name', [[{ user: '' }, rate]])
-  await alter(t, 'a user at an address', [[{ user: 'u', ip: '127.0.0.1' }, rate]])
-  await alter(t, 'an invalid address', [[{ ip: 'a..b' }, { connection_creation_rate: 1 }]])
-  await alter(t, 'an unknown key', [[user, { no_such_rate: 1 }]])
-  await alter(t, 'removal of an unknown key', [[user, { no_such_rate: null }]])
-  await alter(t, 'an IP quota for a user', [[user, { connection_creation_rate: 1 }]])
-  await alter(t, 'a user quota for an IP', [[{ ip: '127.0.0.1' }, rate]])
-  await alter(t, 'zero', [[user, { producer_byte_rate: 0 }]])
-  await alter(t, 'a negative value', [[user, { request_percentage: -1 }]])
-  await alter(t, 'a fraction of a byte', [[user, { producer_byte_rate: 1.5 }]])
+  await alter(t, 'an entity without a type [INVALID_REQUEST]', [[{}, rate]])
+  await alter(t, 'an unknown type [INVALID_REQUEST]', [[{ group: 'g' }, rate]])
+  await alter(t, 'an empty name [INVALID_REQUEST]', [[{ user: '' }, rate]])
+  await alter(t, 'a user at an address [INVALID_REQUEST]', [[{ user: 'u', ip: '127.0.0.1' }, rate]])
+  await alter(t, 'an invalid address [INVALID_REQUEST]', [
+    [{ ip: 'a..b' }, { connection_creation_rate: 1 }],
+  ])
+  await alter(t, 'an unknown key [INVALID_REQUEST]', [[user, { no_such_rate: 1 }]])
+  await alter(t, 'removal of an unknown key [NONE]', [[user, { no_such_rate: null }]])
+  await alter(t, 'an IP quota for a user [INVALID_REQUEST]', [
+    [user, { connection_creation_rate: 1 }],
+  ])
+  await alter(t, 'a user quota for an IP [INVALID_REQUEST]', [[{ ip: '127.0.0.1' }, rate]])
+  await alter(t, 'zero [INVALID_REQUEST]', [[user, { producer_byte_rate: 0 }]])
+  await alter(t, 'a negative value [INVALID_REQUEST]', [[user, { request_percentage: -1 }]])
+  await alter(t, 'a fraction of a byte [INVALID_REQUEST]', [[user, { producer_byte_rate: 1.5 }]])
   await alter(t, 'nearly a whole byte', [[user, { producer_byte_rate: 1.0000001 }]])
-  await alter(t, 'too many bytes', [[user, { consumer_byte_rate: 1e19 }]])
-  await alter(t, 'too many connections', [[{ ip: null }, { connection_creation_rate: 3e9 }]])
-  await alter(t, 'an entity twice', [
+  await alter(t, 'too many bytes [INVALID_REQUEST]', [[user, { consumer_byte_rate: 1e19 }]])
+  await alter(t, 'too many connections [INVALID_REQUEST]', [
+    [{ ip: null }, { connection_creation_rate: 3e9 }],
+  ])
+  await alter(t, 'an entity twice [INVALID_REQUEST]', [
     [{ user: 'dave' }, rate],
     [{ user: 'dave' }, rate],
   ])
-  await alter(t, 'two entities, one wrong', [
+  await alter(t, 'two entities, one wrong [INVALID_REQUEST]', [
     [{ user: 'erin' }, rate],
     [{ user: '' }, rate],
   ])
   const entity = entityData({ user: 'frank', 'client-id': null })
   const op = { key: 'producer_byte_rate', value: 1, remove: false }
   const twice = { entries: [{ entity, ops: [op, op] }], validateOnly: false }
-  await t.request('a key twice', ApiKey.AlterClientQuotas, LATEST, twice)
+  await t.request('a key twice [INVALID_REQUEST]', ApiKey.AlterClientQuotas, LATEST, twice)
   await describe(t, 'resulting quotas', [['user', SPECIFIED]], { entries: 9 })
 }

@@ -19,8 +19,8 @@ export const clientTelemetry: Script = {
   receivesTelemetry: true,
   async run(t) {
     await subscriptionsOf(t, 'no subscription', idOf('first'))
-    await subscriptionsOf(t, 'no subscription, repeated', idOf('first'))
-    await push(t, 'no subscription', idOf('first'), 1)
+    await subscriptionsOf(t, 'no subscription, repeated [THROTTLING_QUOTA_EXCEEDED]', idOf('first'))
+    await push(t, 'no subscription [UNKNOWN_SUBSCRIPTION_ID]', idOf('first'), 1)
     await subscribe(t, 'all', { 'interval.ms': '100', metrics: '*', match: 'client_id=all' })
     await subscribe(t, 'some', {
       'interval.ms': '60000',
@@ -49,7 +49,7 @@ export const unwantedTelemetry: Script = {
   async run(t) {
     await recordAdvertised(t)
     await subscriptionsOf(t, 'no subscription', idOf('first'))
-    await push(t, 'no subscription', idOf('first'), 1)
+    await push(t, 'no subscription [UNKNOWN_SUBSCRIPTION_ID]', idOf('first'), 1)
   },
 }
 
@@ -64,38 +64,63 @@ async function instanceIds(t: Session): Promise<void> {
   if (errorCode !== 0 || clientInstanceId === ZERO_ID)
     throw new Error('the broker assigned no client instance id')
   await subscriptionsOf(t, 'a reserved id', RESERVED_ID, { clientId })
-  await subscriptionsOf(t, 'too early', clientInstanceId, { clientId })
+  await subscriptionsOf(t, 'too early [THROTTLING_QUOTA_EXCEEDED]', clientInstanceId, { clientId })
 }
 
 async function pushes(t: Session): Promise<void> {
   const options = { clientId: 'some' }
-  await push(t, 'without an id', ZERO_ID, 1, {}, options)
-  await push(t, 'with a reserved id', RESERVED_ID, 1, {}, options)
-  await push(t, 'without a subscription request', idOf('second'), 1, {}, options)
+  await push(t, 'without an id [INVALID_REQUEST]', ZERO_ID, 1, {}, options)
+  await push(t, 'with a reserved id [INVALID_REQUEST]', RESERVED_ID, 1, {}, options)
+  await push(
+    t,
+    'without a subscription request [UNKNOWN_SUBSCRIPTION_ID]',
+    idOf('second'),
+    1,
+    {},
+    options,
+  )
   await subscriptionsOf(t, 'after an unknown subscription', idOf('second'), options)
   // Each label is also the source of a client instance id.
-  const cases: readonly [string, object][] = [
-    ['nothing', {}],
-    ['too much', { metrics: Buffer.alloc(MAX_BYTES + 1) }],
-    ['as much as may be', { metrics: largeMetrics() }],
-    ['an unknown compression', { compressionType: 9 }],
-    ['what is not compressed', { compressionType: LZ4, metrics: Buffer.from('plain') }],
+  const cases: readonly [label: string, body: object, expected: string][] = [
+    ['nothing', {}, 'NONE'],
+    ['too much', { metrics: Buffer.alloc(MAX_BYTES + 1) }, 'TELEMETRY_TOO_LARGE'],
+    ['as much as may be', { metrics: largeMetrics() }, 'NONE'],
+    ['an unknown compression', { compressionType: 9 }, 'UNSUPPORTED_COMPRESSION_TYPE'],
+    [
+      'what is not compressed',
+      { compressionType: LZ4, metrics: Buffer.from('plain') },
+      'INVALID_RECORD',
+    ],
   ]
-  for (const [label, body] of cases) {
+  for (const [label, body, expected] of cases) {
     const id = idOf(label)
     const { subscriptionId } = await subscriptionsOf(t, label, id, options)
-    await push(t, label, id, subscriptionId, body, options)
-    await push(t, `${label}, repeated`, id, subscriptionId, body, options)
+    await push(t, `${label} [${expected}]`, id, subscriptionId, body, options)
     await push(
       t,
-      `${label}, terminating`,
+      `${label}, repeated [THROTTLING_QUOTA_EXCEEDED]`,
+      id,
+      subscriptionId,
+      body,
+      options,
+    )
+    await push(
+      t,
+      `${label}, terminating [${expected}]`,
       id,
       subscriptionId,
       { ...body, terminating: true },
       options,
     )
-    await push(t, `${label}, after terminating`, id, subscriptionId, body, options)
-    await subscriptionsOf(t, `${label}, after terminating`, id, options)
+    await push(
+      t,
+      `${label}, after terminating [INVALID_REQUEST]`,
+      id,
+      subscriptionId,
+      body,
+      options,
+    )
+    await subscriptionsOf(t, `${label}, after terminating [THROTTLING_QUOTA_EXCEEDED]`, id, options)
   }
 }
 

@@ -48,8 +48,8 @@ async function describe(t: Session, version: number): Promise<void> {
   await request('a topic without synonyms', [resource(TOPIC, name)], false)
   await request('two keys of a topic', [resource(TOPIC, name, ['retention.ms', 'no.such'])])
   await request('no keys', [resource(TOPIC, name, [])])
-  await request('an unknown topic', [resource(TOPIC, `${name}-no`)])
-  await request('a bad topic name', [resource(TOPIC, 'a b')])
+  await request('an unknown topic [UNKNOWN_TOPIC_OR_PARTITION]', [resource(TOPIC, `${name}-no`)])
+  await request('a bad topic name [INVALID_TOPIC_EXCEPTION]', [resource(TOPIC, 'a b')])
   await request('selected broker configs', [
     resource(BROKER, '1', [
       'num.io.threads',
@@ -64,14 +64,16 @@ async function describe(t: Session, version: number): Promise<void> {
     ]),
   ])
   await request('the default of all brokers', [resource(BROKER, '')])
-  await request('another broker', [resource(BROKER, '9')])
-  await request('a non-numeric broker id', [resource(BROKER, 'x')])
-  await request('loggers of another broker', [resource(BROKER_LOGGER, '9')])
-  await request('loggers of an empty broker id', [resource(BROKER_LOGGER, '')])
+  await request('another broker [INVALID_REQUEST]', [resource(BROKER, '9')])
+  await request('a non-numeric broker id [INVALID_REQUEST]', [resource(BROKER, 'x')])
+  await request('loggers of another broker [INVALID_REQUEST]', [resource(BROKER_LOGGER, '9')])
+  await request('loggers of an empty broker id [INVALID_REQUEST]', [resource(BROKER_LOGGER, '')])
   await request('client metrics', [resource(CLIENT_METRICS, 'm')])
   await request('a group', [resource(GROUP, 'g')])
-  await request('an unknown type', [resource(77, 'x')], true, { deviation: 'clearer-errors' })
-  await request('resources without a name', [
+  await request('an unknown type [INVALID_REQUEST]', [resource(77, 'x')], true, {
+    deviation: 'clearer-errors',
+  })
+  await request('resources without a name [INVALID_TOPIC_EXCEPTION and INVALID_REQUEST]', [
     resource(TOPIC, ''),
     resource(CLIENT_METRICS, ''),
     resource(GROUP, ''),
@@ -108,15 +110,21 @@ async function alter(t: Session, version: number): Promise<void> {
   await request('validate only', [topic([{ name: 'retention.ms', value: '1' }])], true)
   await request('replaces all', [topic([{ name: 'segment.bytes', value: '2000000' }])])
   await recordConfigs(t, name, 'segment.bytes', '2000000')
-  await request('a bad value', [topic([{ name: 'retention.ms', value: 'soon' }])])
-  await request('an unknown key', [topic([{ name: 'no.such', value: '1' }])])
-  await request('a null value', [topic([{ name: 'retention.ms', value: null }])])
-  await request('an unknown topic', [topic([{ name: 'retention.ms', value: '1' }], `${name}-no`)])
-  await request('a bad name', [topic([], 'a b')])
-  await request('another broker', [{ resourceType: BROKER, resourceName: '9', configs: [] }])
-  await request('an unknown type', [{ resourceType: 77, resourceName: 'x', configs: [] }])
+  await request('a bad value [INVALID_CONFIG]', [topic([{ name: 'retention.ms', value: 'soon' }])])
+  await request('an unknown key [INVALID_CONFIG]', [topic([{ name: 'no.such', value: '1' }])])
+  await request('a null value [INVALID_REQUEST]', [topic([{ name: 'retention.ms', value: null }])])
+  await request('an unknown topic [UNKNOWN_TOPIC_OR_PARTITION]', [
+    topic([{ name: 'retention.ms', value: '1' }], `${name}-no`),
+  ])
+  await request('a bad name [INVALID_TOPIC_EXCEPTION]', [topic([], 'a b')])
+  await request('another broker [INVALID_REQUEST]', [
+    { resourceType: BROKER, resourceName: '9', configs: [] },
+  ])
+  await request('an unknown type [INVALID_REQUEST]', [
+    { resourceType: 77, resourceName: 'x', configs: [] },
+  ])
   await t.request(
-    'twice',
+    'twice [SILENCE]',
     ApiKey.AlterConfigs,
     version,
     { resources: [topic([]), topic([])], validateOnly: false },
@@ -181,11 +189,13 @@ async function alterIncrementally(t: Session, version: number): Promise<void> {
   await request('delete', [topic(op(DELETE, 'retention.ms', null))])
   await request('delete an unset key', [topic(op(DELETE, 'flush.ms', null))])
   await recordConfigs(t, name, 'retention.ms', null)
-  await request('append to a non-list', [topic(op(APPEND, 'retention.ms', '1'))])
-  await request('subtract from a non-list', [topic(op(SUBTRACT, 'retention.ms', '1'))])
-  await request('set null', [topic(op(SET, 'retention.ms', null))])
-  await request('an unknown operation', [topic(op(9, 'retention.ms', '1'))])
-  await request('a valid and an unknown operation', [
+  await request('append to a non-list [INVALID_CONFIG]', [topic(op(APPEND, 'retention.ms', '1'))])
+  await request('subtract from a non-list [INVALID_CONFIG]', [
+    topic(op(SUBTRACT, 'retention.ms', '1')),
+  ])
+  await request('set null [INVALID_REQUEST]', [topic(op(SET, 'retention.ms', null))])
+  await request('an unknown operation [UNKNOWN_SERVER_ERROR]', [topic(op(9, 'retention.ms', '1'))])
+  await request('a valid and an unknown operation [UNKNOWN_SERVER_ERROR]', [
     topic(op(SET, 'retention.ms', '3')),
     {
       resourceType: GROUP,
@@ -194,19 +204,23 @@ async function alterIncrementally(t: Session, version: number): Promise<void> {
     },
   ])
   await recordConfigs(t, name, 'retention.ms', null)
-  await request('an unknown operation on a logger', [
+  await request('an unknown operation on a logger [INVALID_REQUEST]', [
     { resourceType: BROKER_LOGGER, resourceName: '1', configs: [op(9, 'root', 'INFO')] },
   ])
-  await request('whitespace as a number', [topic(op(SET, 'retention.ms', ' '))])
-  await request('an invalid boolean with whitespace', [topic(op(SET, 'preallocate', ' yes '))])
-  await request('an invalid double with whitespace', [
+  await request('whitespace as a number [INVALID_CONFIG]', [topic(op(SET, 'retention.ms', ' '))])
+  await request('an invalid boolean with whitespace [INVALID_CONFIG]', [
+    topic(op(SET, 'preallocate', ' yes ')),
+  ])
+  await request('an invalid double with whitespace [INVALID_CONFIG]', [
     topic(op(SET, 'min.cleanable.dirty.ratio', ' x ')),
   ])
-  await request('a key twice', [topic(op(SET, 'retention.ms', '1'), op(SET, 'retention.ms', '2'))])
-  await request('an unknown key', [topic(op(SET, 'no.such', '1'))])
-  await request('a bad value', [topic(op(SET, 'segment.bytes', 'many'))])
-  await request('out of range', [topic(op(SET, 'segment.bytes', '1'))])
-  await request('resources twice', [topic(op(SET, 'retention.ms', '1')), topic()])
+  await request('a key twice [INVALID_REQUEST]', [
+    topic(op(SET, 'retention.ms', '1'), op(SET, 'retention.ms', '2')),
+  ])
+  await request('an unknown key [INVALID_CONFIG]', [topic(op(SET, 'no.such', '1'))])
+  await request('a bad value [INVALID_CONFIG]', [topic(op(SET, 'segment.bytes', 'many'))])
+  await request('out of range [INVALID_CONFIG]', [topic(op(SET, 'segment.bytes', '1'))])
+  await request('resources twice [INVALID_REQUEST]', [topic(op(SET, 'retention.ms', '1')), topic()])
   const broker = (resourceName: string, ...configs: object[]) => ({
     resourceType: BROKER,
     resourceName,
@@ -214,9 +228,13 @@ async function alterIncrementally(t: Session, version: number): Promise<void> {
   })
   await request('a dynamic broker config', [broker('1', op(SET, 'log.cleaner.threads', '2'))])
   await request('a dynamic cluster default', [broker('', op(SET, 'message.max.bytes', '2000000'))])
-  await request('read-only', [broker('1', op(SET, 'node.id', '2'))])
-  await request('per broker only', [broker('', op(SET, 'listeners', 'PLAINTEXT://:1'))])
-  await request('another broker', [broker('9', op(SET, 'log.cleaner.threads', '2'))])
+  await request('read-only [INVALID_REQUEST]', [broker('1', op(SET, 'node.id', '2'))])
+  await request('per broker only [INVALID_REQUEST]', [
+    broker('', op(SET, 'listeners', 'PLAINTEXT://:1')),
+  ])
+  await request('another broker [INVALID_REQUEST]', [
+    broker('9', op(SET, 'log.cleaner.threads', '2')),
+  ])
   await request('undone', [
     broker('1', op(DELETE, 'log.cleaner.threads', null)),
     broker('', op(DELETE, 'message.max.bytes', null)),
@@ -228,7 +246,7 @@ async function alterIncrementally(t: Session, version: number): Promise<void> {
       configs: [op(SET, 'consumer.session.timeout.ms', '50000')],
     },
   ])
-  await request('a group, out of range', [
+  await request('a group, out of range [INVALID_CONFIG]', [
     {
       resourceType: GROUP,
       resourceName: name,

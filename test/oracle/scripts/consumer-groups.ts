@@ -37,37 +37,47 @@ async function invalidJoins(t: Session, version: number): Promise<void> {
     const body = heartbeatBody(groupId, 'm', { subscribedTopicNames: ['heard'], ...more })
     return t.request(label, ApiKey.ConsumerGroupHeartbeat, version, body, { unordered: true })
   }
-  await request('an empty group', { groupId: '' })
-  await request('a blank group', { groupId: '  ' })
-  await request('an empty instance', { instanceId: '' })
-  await request('a blank instance', { instanceId: ' ' })
-  await request('an empty rack', { rackId: '' })
-  await request('a negative epoch', { memberEpoch: -3 })
-  await request('a temporary leave without an instance id', { memberEpoch: LEAVE_STATIC })
-  await request('no timeout', { rebalanceTimeoutMs: -1 })
+  await request('an empty group [INVALID_REQUEST]', { groupId: '' })
+  await request('a blank group [INVALID_REQUEST]', { groupId: '  ' })
+  await request('an empty instance [INVALID_REQUEST]', { instanceId: '' })
+  await request('a blank instance [INVALID_REQUEST]', { instanceId: ' ' })
+  await request('an empty rack [INVALID_REQUEST]', { rackId: '' })
+  await request('a negative epoch [INVALID_REQUEST]', { memberEpoch: -3 })
+  await request('a temporary leave without an instance id [INVALID_REQUEST]', {
+    memberEpoch: LEAVE_STATIC,
+  })
+  await request('no timeout [INVALID_REQUEST]', { rebalanceTimeoutMs: -1 })
   await request('a timeout of 0', { rebalanceTimeoutMs: 0, groupId: `${groupId}-timeout` })
   await request('a negative timeout', { rebalanceTimeoutMs: -5 })
-  await request('no partitions', { topicPartitions: null })
-  await request('partitions', { topicPartitions: [{ topicId: NO_TOPIC_ID, partitions: [0] }] })
-  await request('no topics', { subscribedTopicNames: null })
-  await request('an unknown assignor', { serverAssignor: 'sticky' })
-  await request('an empty assignor', { serverAssignor: '' })
-  await request('an unknown member', { memberEpoch: 3 })
-  await request('an unknown member leaves', { memberEpoch: LEAVE })
+  await request('no partitions [INVALID_REQUEST]', { topicPartitions: null })
+  await request('partitions [INVALID_REQUEST]', {
+    topicPartitions: [{ topicId: NO_TOPIC_ID, partitions: [0] }],
+  })
+  await request('no topics [INVALID_REQUEST]', { subscribedTopicNames: null })
+  await request('an unknown assignor [UNSUPPORTED_ASSIGNOR]', { serverAssignor: 'sticky' })
+  await request('an empty assignor [UNSUPPORTED_ASSIGNOR]', { serverAssignor: '' })
+  await request('an unknown group [GROUP_ID_NOT_FOUND]', { groupId: UNKNOWN_ID, memberEpoch: 3 })
+  await request('leaves an unknown group [GROUP_ID_NOT_FOUND]', {
+    groupId: UNKNOWN_ID,
+    memberEpoch: LEAVE,
+  })
   const instance = { instanceId: 'i', memberEpoch: LEAVE_STATIC }
-  await request('an unknown instance leaves temporarily', instance)
-  await request('an unknown instance leaves', { instanceId: 'i', memberEpoch: LEAVE })
-  await request('an unknown instance', { instanceId: 'i', memberEpoch: 1 })
-  await request('an empty member with an epoch', { memberId: '', memberEpoch: 1 })
-  await request('an empty member leaves', { memberId: '', memberEpoch: LEAVE })
+  await request('an unknown instance leaves temporarily [UNKNOWN_MEMBER_ID]', instance)
+  await request('an unknown instance leaves [UNKNOWN_MEMBER_ID]', {
+    instanceId: 'i',
+    memberEpoch: LEAVE,
+  })
+  await request('an unknown instance [UNKNOWN_MEMBER_ID]', { instanceId: 'i', memberEpoch: 1 })
+  await request('an empty member with an epoch [INVALID_REQUEST]', { memberId: '', memberEpoch: 1 })
+  await request('an empty member leaves [INVALID_REQUEST]', { memberId: '', memberEpoch: LEAVE })
   if (version < 1) return
-  await request('an empty member', { memberId: '' })
-  await request('a blank member', { memberId: '  ' })
-  await request('no topics and no regex', {
+  await request('an empty member [INVALID_REQUEST]', { memberId: '' })
+  await request('a blank member [INVALID_REQUEST]', { memberId: '  ' })
+  await request('no topics and no regex [INVALID_REQUEST]', {
     subscribedTopicNames: null,
     subscribedTopicRegex: null,
   })
-  await request('an invalid regex', { subscribedTopicRegex: '(' })
+  await request('an invalid regex [INVALID_REGULAR_EXPRESSION]', { subscribedTopicRegex: '(' })
 }
 
 /** Invalid heartbeats to a group that has a member. */
@@ -77,16 +87,18 @@ async function invalidHeartbeats(t: Session, version: number, topicId: string): 
   const member = new Member(t, groupId, version === 0 ? '' : 'a', joinFields, version)
   await member.join('joins')
   await member.heartbeat('sends an empty heartbeat')
-  await member.heartbeat('sends a future epoch', { memberEpoch: 9 })
-  await member.heartbeat('requests an unknown assignor', { serverAssignor: 'nonsense' })
+  await member.heartbeat('sends a future epoch [FENCED_MEMBER_EPOCH]', { memberEpoch: 9 })
+  await member.heartbeat('requests an unknown assignor [UNSUPPORTED_ASSIGNOR]', {
+    serverAssignor: 'nonsense',
+  })
   await member.heartbeat('reports partitions of an unknown topic', {
     topicPartitions: [{ topicId: NO_TOPIC_ID, partitions: [0] }],
   })
   await member.heartbeat('reports unknown partitions', {
     topicPartitions: [{ topicId, partitions: [0, 77] }],
   })
-  await member.heartbeat('adds an instance id', { instanceId: 'i' })
-  await member.heartbeat('leaves temporarily', { memberEpoch: LEAVE_STATIC })
+  await member.heartbeat('adds an instance id [UNKNOWN_MEMBER_ID]', { instanceId: 'i' })
+  await member.heartbeat('leaves temporarily [INVALID_REQUEST]', { memberEpoch: LEAVE_STATIC })
   await describeConsumers(t, 'after the requests', groupId)
   const { memberId } = member
   const request = (label: string, more: object) => {
@@ -95,12 +107,17 @@ async function invalidHeartbeats(t: Session, version: number, topicId: string): 
   }
   await request('joins again', {})
   await request('rejoins with another subscription', { subscribedTopicNames: ['heard', 'unheard'] })
-  await member.heartbeat('sends the old epoch')
+  await member.heartbeat('sends the old epoch [FENCED_MEMBER_EPOCH]')
   const owned = [{ topicId, partitions: [0, 1, 2] }]
-  await member.heartbeat('sends the old epoch and its partitions', { topicPartitions: owned })
-  await request('an unknown member', { memberId: UNKNOWN_ID, memberEpoch: 1 })
-  await request('an unknown member leaves', { memberId: UNKNOWN_ID, memberEpoch: LEAVE })
-  await request('an unknown member with an instance id', {
+  await member.heartbeat('sends the old epoch and its partitions [NONE]', {
+    topicPartitions: owned,
+  })
+  await request('an unknown member [UNKNOWN_MEMBER_ID]', { memberId: UNKNOWN_ID, memberEpoch: 1 })
+  await request('an unknown member leaves [UNKNOWN_MEMBER_ID]', {
+    memberId: UNKNOWN_ID,
+    memberEpoch: LEAVE,
+  })
+  await request('an unknown member with an instance id [UNKNOWN_MEMBER_ID]', {
     memberId: UNKNOWN_ID,
     memberEpoch: 1,
     instanceId: 'j',
@@ -141,9 +158,9 @@ async function oneMember(t: Session, version: number, topicId: string): Promise<
   await member.acknowledge('acknowledges the restored assignment')
   await describeConsumers(t, 'with topics', groupId)
   await member.leave('leaves')
-  await member.leave('leaves again')
+  await member.leave('leaves again [UNKNOWN_MEMBER_ID]')
   await describeConsumers(t, 'left', groupId)
-  await member.heartbeat('heartbeats as a non-member', { memberEpoch: 1 })
+  await member.heartbeat('heartbeats as a non-member [UNKNOWN_MEMBER_ID]', { memberEpoch: 1 })
   await member.join('rejoins')
   await describeConsumers(t, 'back', groupId)
   await member.leave('finally leaves')
@@ -157,11 +174,11 @@ async function tooMany(t: Session, version: number): Promise<void> {
   for (const each of ['1', '2', '3', '4']) {
     const member = new Member(t, groupId, `many-${each}`, joinFields, version)
     members.push(member)
-    await member.join('joins')
+    await member.join(each === '4' ? 'joins [GROUP_MAX_SIZE_REACHED]' : 'joins')
   }
   await members[0]!.join('joins again')
   await members[0]!.leave('leaves')
-  await members[3]!.join('retries the join')
+  await members[3]!.join('retries the join [NONE]')
 }
 
 async function describe(t: Session, version: number): Promise<void> {
@@ -181,9 +198,13 @@ async function describe(t: Session, version: number): Promise<void> {
       { unordered: true },
     )
   await request('one', [groupId])
-  await request('unknown', [UNKNOWN_ID])
-  await request('empty', [''])
-  await request('known and unknown', [UNKNOWN_ID, groupId, ''])
+  await request('unknown [GROUP_ID_NOT_FOUND]', [UNKNOWN_ID])
+  await request('empty [INVALID_GROUP_ID]', [''])
+  await request('known and unknown [INVALID_GROUP_ID and GROUP_ID_NOT_FOUND]', [
+    UNKNOWN_ID,
+    groupId,
+    '',
+  ])
   await request('twice', [groupId, groupId])
   await request('none', [])
   await request('with authorized operations', [groupId, UNKNOWN_ID], true)

@@ -25,7 +25,7 @@ export const consumerMigration: Script = {
     await emptyGroups(t)
     await rejectedUpgrades(t)
     await downgrade(t)
-    await staticDowngrade(t)
+    for (const leavesFirst of [true, false]) await staticDowngrade(t, leavesFirst)
     await staticUpgrade(t)
     for (const version of versionsOf(ApiKey.JoinGroup)) await classicJoins(t, version)
     for (const version of [0, 4, 9]) await customAssignor(t, version)
@@ -67,10 +67,10 @@ async function upgrade(t: Session, version: number): Promise<void> {
   const consumer = new Member(t, groupId, 'newer', A)
   await consumer.join('joins')
   await describeConsumers(t, 'upgraded', groupId)
-  await describeClassic(t, 'upgraded', groupId)
+  await describeClassic(t, 'upgraded [GROUP_ID_NOT_FOUND]', groupId)
   await classic.commit('commits meanwhile')
   await consumer.acknowledge('waits')
-  await classic.heartbeat('is notified of the rebalance')
+  await classic.heartbeat('is notified of the rebalance [REBALANCE_IN_PROGRESS]')
   await describeConsumers(t, 'notified', groupId)
   classic.owned = half
   await classic.join('revokes half')
@@ -82,10 +82,10 @@ async function upgrade(t: Session, version: number): Promise<void> {
   await describeConsumers(t, 'both', groupId)
   await classic.join('rejoins unchanged')
   await classic.sync('syncs again')
-  await classic.sync('syncs with another generation', [], { generationId: 77 })
-  await classic.heartbeat('with another generation', { generationId: 77 })
+  await classic.sync('syncs with another generation [ILLEGAL_GENERATION]', [], { generationId: 77 })
+  await classic.heartbeat('with another generation [ILLEGAL_GENERATION]', { generationId: 77 })
   await classic.commit('commits')
-  await classic.commit('commits with another generation', 77)
+  await classic.commit('commits with another generation [ILLEGAL_GENERATION]', 77)
   await classic.leave('leaves')
   await consumer.acknowledge('gets all partitions')
   await describeConsumers(t, 'only the consumer-protocol member', groupId)
@@ -107,7 +107,7 @@ async function emptyGroups(t: Session): Promise<void> {
   const back = new ClassicMember(t, 'empty-classic', 'classic', 9)
   await back.join('joins an empty consumer group')
   await describeClassic(t, 'is classic again', 'empty-classic')
-  await describeConsumers(t, 'is classic again', 'empty-classic')
+  await describeConsumers(t, 'is classic again [GROUP_ID_NOT_FOUND]', 'empty-classic')
   await t.request('offsets still retained', ApiKey.OffsetFetch, 8, fetch('empty-classic'))
 }
 
@@ -118,24 +118,32 @@ async function rejectedUpgrades(t: Session): Promise<void> {
     t.request(label, ApiKey.ConsumerGroupHeartbeat, 1, heartbeatBody(groupId, 'newer', more))
   const connect = { protocolType: 'connect', protocols: [{ name: 'x', metadata: Buffer.alloc(3) }] }
   await t.request('connect', ApiKey.JoinGroup, 3, joinBody('connect', connect))
-  await request('joining a Connect group', 'connect')
+  await request('joining a Connect group [GROUP_ID_NOT_FOUND]', 'connect')
   const odd = { protocols: [{ name: 'range', metadata: Buffer.alloc(3) }] }
   await t.request('odd', ApiKey.JoinGroup, 3, joinBody('odd', odd))
-  await request('joining a group with malformed subscriptions', 'odd')
+  await request('joining a group with malformed subscriptions [GROUP_ID_NOT_FOUND]', 'odd')
   const custom = { protocols: [{ name: 'range', metadata: userData() }] }
   const joined = await t.request('custom', ApiKey.JoinGroup, 3, joinBody('custom', custom))
   await t.request('custom', ApiKey.SyncGroup, 3, syncBody('custom', joined))
-  await request('joining a group with user data', 'custom')
+  await request('joining a group with user data in a subscription [NONE]', 'custom')
+  const owner = new ClassicMember(t, 'custom-assignment', 'classic', 9)
+  await owner.join('joins')
+  const assignment = classicAssignment(all, Buffer.from('user data'))
+  await owner.sync('syncs', [{ memberId: owner.memberId, assignment }])
+  await request(
+    'joining a group with user data in an assignment [GROUP_ID_NOT_FOUND]',
+    owner.groupId,
+  )
   const waiting = new ClassicMember(t, 'completing', 'classic', 9)
   await waiting.join('joins')
   await request('joining a group in CompletingRebalance', 'completing')
-  await waiting.heartbeat('is notified')
-  await t.request('leave', ApiKey.ConsumerGroupHeartbeat, 1, {
+  await waiting.heartbeat('is notified [REBALANCE_IN_PROGRESS]')
+  await t.request('leave [GROUP_ID_NOT_FOUND]', ApiKey.ConsumerGroupHeartbeat, 1, {
     ...heartbeatBody('odd', 'newer'),
     memberEpoch: -1,
   })
   const heartbeat = { ...heartbeatBody('odd', 'newer'), memberEpoch: 4 }
-  await t.request('beat', ApiKey.ConsumerGroupHeartbeat, 1, heartbeat)
+  await t.request('beat [GROUP_ID_NOT_FOUND]', ApiKey.ConsumerGroupHeartbeat, 1, heartbeat)
 }
 
 /** Builds a subscription with assignor-specific user data. */
@@ -161,7 +169,7 @@ async function downgrade(t: Session): Promise<void> {
     await classic.sync('syncs')
     await consumer.acknowledge('revokes half')
     await consumer.acknowledge('has half')
-    await classic.heartbeat('is notified of the rebalance')
+    await classic.heartbeat('is notified of the rebalance [REBALANCE_IN_PROGRESS]')
     await classic.join('joins again')
     await classic.sync('syncs again')
     classic.owned = [{ topic: 'a', partitions: [2, 3] }]
@@ -169,34 +177,33 @@ async function downgrade(t: Session): Promise<void> {
     await describeConsumers(t, 'still mixed', groupId)
     await consumer.leave('leaves')
     await describeClassic(t, 'downgraded', groupId)
-    await describeConsumers(t, 'downgraded', groupId)
-    await classic.heartbeat('is notified')
+    await describeConsumers(t, 'downgraded [GROUP_ID_NOT_FOUND]', groupId)
+    await classic.heartbeat('is notified [REBALANCE_IN_PROGRESS]')
     await classic.commit('commits')
     await classic.join('leads')
     const { memberId } = classic
     await classic.sync('syncs', [{ memberId, assignment: classicAssignment(all) }])
     await classic.heartbeat('is classic')
-    await consumer.heartbeat('heartbeats again')
+    await consumer.heartbeat('heartbeats again [GROUP_ID_NOT_FOUND]')
     await classic.leave('leaves')
   }
 }
 
 /** Like {@link downgrade}, but a static classic member replaces the consumer-protocol member. */
-async function staticDowngrade(t: Session): Promise<void> {
-  const groupId = 'static-downgrade'
+async function staticDowngrade(t: Session, leavesFirst: boolean): Promise<void> {
+  const groupId = leavesFirst ? 'static-downgrade' : 'static-takeover'
   const consumer = new Member(t, groupId, 'newer', { ...A, instanceId: 'i' })
   await consumer.join('joins')
   await consumer.acknowledge('owns all partitions')
   const classic = new ClassicMember(t, groupId, 'classic', 9, { groupInstanceId: 'i' })
-  await classic.join('joins as the same instance')
-  await consumer.leave('leaves temporarily', -2)
+  if (leavesFirst) await consumer.leave('leaves temporarily [NONE]', -2)
   await classic.join('replaces the static member')
   await describeClassic(t, 'replaced', groupId)
   await describeConsumers(t, 'replaced', groupId)
   const { memberId } = classic
   await classic.sync('syncs', [{ memberId, assignment: classicAssignment(all) }])
   await classic.heartbeat('heartbeats')
-  await consumer.heartbeat('was replaced')
+  await consumer.heartbeat('was replaced [GROUP_ID_NOT_FOUND]')
   await describeClassic(t, 'classic', groupId)
 }
 
@@ -209,11 +216,11 @@ async function staticUpgrade(t: Session): Promise<void> {
   await describeConsumers(t, 'replaced', groupId)
   await describeClassic(t, 'replaced', groupId)
   await consumer.acknowledge('owns all partitions')
-  await classic.heartbeat('was replaced')
-  await classic.join('was replaced, and joins')
-  await classic.sync('was replaced, and syncs')
-  await classic.commit('was replaced, and commits')
-  await classic.leave('was replaced, and leaves')
+  await classic.heartbeat('was replaced [FENCED_INSTANCE_ID]')
+  await classic.join('was replaced, and joins [FENCED_INSTANCE_ID]')
+  await classic.sync('was replaced, and syncs [FENCED_INSTANCE_ID]')
+  await classic.commit('was replaced, and commits [UNKNOWN_MEMBER_ID]')
+  await classic.leave('was replaced, and leaves [FENCED_INSTANCE_ID]')
   await describeConsumers(t, 'final state', groupId)
 }
 
@@ -225,13 +232,14 @@ async function classicJoins(t: Session, version: number): Promise<void> {
   await consumer.acknowledge('owns all partitions')
   const request = (label: string, more: object) =>
     t.request(label, ApiKey.JoinGroup, version, joinBody(groupId, more), { unordered: true })
-  await request('another protocol type', { protocolType: 'connect' })
-  await request('a malformed subscription', {
+  await request('another protocol type [INCONSISTENT_GROUP_PROTOCOL]', { protocolType: 'connect' })
+  await request('a malformed subscription [INCONSISTENT_GROUP_PROTOCOL]', {
+    memberId: UNKNOWN_ID,
     protocols: [{ name: 'range', metadata: Buffer.alloc(3) }],
   })
-  await request('no protocol', { protocols: [] })
-  await request('no type', { protocolType: '' })
-  await request('too short a session timeout', { sessionTimeoutMs: 1 })
+  await request('no protocol [INCONSISTENT_GROUP_PROTOCOL]', { protocols: [] })
+  await request('no type [INCONSISTENT_GROUP_PROTOCOL]', { protocolType: '' })
+  await request('too short a session timeout [INVALID_SESSION_TIMEOUT]', { sessionTimeoutMs: 1 })
   const classic = new ClassicMember(t, groupId, 'classic', version, {}, ['a', 'b', 'unknown'])
   await classic.join('joins')
   await classic.sync('syncs immediately')
@@ -239,7 +247,7 @@ async function classicJoins(t: Session, version: number): Promise<void> {
   await describeConsumers(t, 'joined', groupId)
   await consumer.acknowledge('receives a revocation')
   await consumer.acknowledge('acknowledges the revocation')
-  await classic.heartbeat('is notified')
+  await classic.heartbeat('is notified [REBALANCE_IN_PROGRESS]')
   await classic.join('joins again')
   await classic.sync('syncs')
   await classic.leave('leaves')
@@ -258,11 +266,11 @@ async function customAssignor(t: Session, version: number): Promise<void> {
   await consumer.acknowledge('receives a revocation')
   await consumer.acknowledge('acknowledges the revocation')
   await classic.sync('syncs')
-  await classic.heartbeat('is notified')
+  await classic.heartbeat('is notified [REBALANCE_IN_PROGRESS]')
   await classic.join('joins again')
   await classic.sync('syncs again')
   const other = new ClassicMember(t, groupId, 'other', version)
-  await other.join('joins with another protocol')
+  await other.join('joins with another protocol [INCONSISTENT_GROUP_PROTOCOL]')
   await describeConsumers(t, 'with a custom assignor', groupId)
   await consumer.leave('leaves')
   await describeClassic(t, 'left', groupId)
@@ -280,7 +288,7 @@ async function reusedMemberIds(t: Session, version: number): Promise<void> {
   await classic.join('joins with the id of the other member', { memberId: 'newer' })
   await describeClassic(t, 'taken over', groupId)
   await describeConsumers(t, 'taken over', groupId)
-  await consumer.heartbeat('heartbeats')
+  await consumer.heartbeat('heartbeats [FENCED_MEMBER_EPOCH]')
   await consumer.join('joins again')
   await describeConsumers(t, 'taken back', groupId)
 }
@@ -294,9 +302,9 @@ async function classicRequests(t: Session, version: number): Promise<void> {
   const { memberId, memberEpoch: generationId } = consumer
   const identity = { groupId, memberId, generationId }
   for (const [label, more] of [
-    ['a consumer-protocol member', {}],
-    ['an unknown member', { memberId: UNKNOWN_ID }],
-    ['another generation', { generationId: 77 }],
+    ['a consumer-protocol member [UNKNOWN_MEMBER_ID]', {}],
+    ['an unknown member [UNKNOWN_MEMBER_ID]', { memberId: UNKNOWN_ID }],
+    ['another generation [UNKNOWN_MEMBER_ID]', { generationId: 77 }],
   ] as const) {
     await t.request(label, ApiKey.Heartbeat, Math.min(version, 4), { ...identity, ...more })
     const sync = syncBody(groupId, { ...identity, ...more })
@@ -304,27 +312,43 @@ async function classicRequests(t: Session, version: number): Promise<void> {
   }
   if (version >= 4) {
     const instance = { groupInstanceId: 'i' }
-    await t.request('an instance', ApiKey.Heartbeat, 4, { ...identity, ...instance })
-    await t.request('an instance', ApiKey.SyncGroup, 5, syncBody(groupId, identity, instance))
-    const join = joinBody(groupId, { memberId, ...instance })
-    await t.request('an instance', ApiKey.JoinGroup, 9, join)
-    await t.request('unknown members leave', ApiKey.LeaveGroup, 5, {
+    await t.request('an instance [UNKNOWN_MEMBER_ID]', ApiKey.Heartbeat, 4, {
+      ...identity,
+      ...instance,
+    })
+    await t.request(
+      'an instance [UNKNOWN_MEMBER_ID]',
+      ApiKey.SyncGroup,
+      5,
+      syncBody(groupId, identity, instance),
+    )
+    await t.request('unknown members leave [UNKNOWN_MEMBER_ID]', ApiKey.LeaveGroup, 5, {
       groupId,
       members: [{ memberId: UNKNOWN_ID }, { memberId: '', groupInstanceId: 'j' }],
     })
-    await t.request('the instance leaves with a wrong member id', ApiKey.LeaveGroup, 5, {
-      groupId,
-      members: [{ memberId: 'other', groupInstanceId: 'i' }],
-    })
+    await t.request(
+      'the instance leaves with a wrong member id [FENCED_INSTANCE_ID]',
+      ApiKey.LeaveGroup,
+      5,
+      {
+        groupId,
+        members: [{ memberId: 'other', groupInstanceId: 'i' }],
+      },
+    )
     const members = [{ memberId: '', groupInstanceId: 'i', reason: 'removed' }]
     await t.request('the instance leaves', ApiKey.LeaveGroup, 5, { groupId, members })
   } else {
-    await t.request('an unknown member leaves', ApiKey.LeaveGroup, 0, {
+    await t.request('an unknown member leaves [UNKNOWN_MEMBER_ID]', ApiKey.LeaveGroup, 0, {
       groupId,
       memberId: UNKNOWN_ID,
     })
     await t.request('the member leaves', ApiKey.LeaveGroup, 0, { groupId, memberId })
   }
   await describeConsumers(t, 'left', groupId)
-  await consumer.heartbeat('was removed')
+  await consumer.heartbeat('was removed [UNKNOWN_MEMBER_ID]')
+  if (version < 4) return
+  await consumer.join('joins again')
+  const join = joinBody(groupId, { memberId, groupInstanceId: 'i' })
+  await t.request('an instance', ApiKey.JoinGroup, 9, join)
+  await describeClassic(t, 'downgraded by the join [NONE]', groupId)
 }

@@ -64,23 +64,33 @@ async function commit(t: Session, version: number, topicId: string): Promise<voi
       ...more,
     })
   const { memberId, memberEpoch } = member
-  await request('from a member', memberId, memberEpoch)
-  await request('at the previous epoch', memberId, memberEpoch - 1)
-  await request('at a future epoch', memberId, memberEpoch + 1)
-  await request('at epoch 0', memberId, 0)
-  await request('without an epoch', memberId, -1)
-  await request('at the static leave epoch', memberId, -2)
-  await request('without a member id', '', -1)
-  await request('an epoch without a member id', '', memberEpoch)
-  await request('an unknown member', UNKNOWN_ID, memberEpoch)
-  await request('an unknown member without an epoch', UNKNOWN_ID, -1)
+  await request('from a member [UNSUPPORTED_VERSION, v9+ NONE]', memberId, memberEpoch)
+  await request('at the previous epoch [UNSUPPORTED_VERSION, v9+ NONE]', memberId, memberEpoch - 1)
+  await request(
+    'at a future epoch [UNSUPPORTED_VERSION, v9+ STALE_MEMBER_EPOCH]',
+    memberId,
+    memberEpoch + 1,
+  )
+  await request('at epoch 0 [UNSUPPORTED_VERSION, v9+ STALE_MEMBER_EPOCH]', memberId, 0)
+  await request('without an epoch [UNSUPPORTED_VERSION, v9+ STALE_MEMBER_EPOCH]', memberId, -1)
+  await request(
+    'at the static leave epoch [UNSUPPORTED_VERSION, v9+ STALE_MEMBER_EPOCH]',
+    memberId,
+    -2,
+  )
+  await request('without a member id [UNKNOWN_MEMBER_ID]', '', -1)
+  await request('an epoch without a member id [UNKNOWN_MEMBER_ID]', '', memberEpoch)
+  await request('an unknown member [UNKNOWN_MEMBER_ID]', UNKNOWN_ID, memberEpoch)
+  await request('an unknown member without an epoch [UNKNOWN_MEMBER_ID]', UNKNOWN_ID, -1)
   if (version >= 7)
     await request('with an instance id', memberId, memberEpoch, { groupInstanceId: 'i' })
-  await request('an unknown group', UNKNOWN_ID, 1, { groupId: `${groupId}-no` })
+  await request('an unknown group [ILLEGAL_GENERATION, v9+ GROUP_ID_NOT_FOUND]', UNKNOWN_ID, 1, {
+    groupId: `${groupId}-no`,
+  })
   await member.leave('leaves')
-  await request('from a member that has left', memberId, memberEpoch)
-  await request('empty group, without a member id', '', -1)
-  await request('empty group, an epoch without a member id', '', memberEpoch)
+  await request('from a member that has left [UNKNOWN_MEMBER_ID]', memberId, memberEpoch)
+  await request('empty group, without a member id [NONE]', '', -1)
+  await request('empty group, an epoch without a member id [UNKNOWN_MEMBER_ID]', '', memberEpoch)
 }
 
 async function fetch(t: Session, version: number, topicId: string): Promise<void> {
@@ -112,21 +122,45 @@ async function fetch(t: Session, version: number, topicId: string): Promise<void
   for (const all of [false, true]) {
     const suffix = all ? ', all topics' : ''
     await request(`from a member${suffix}`, { memberId, memberEpoch }, all)
-    await request(`at the previous epoch${suffix}`, { memberId, memberEpoch: memberEpoch - 1 }, all)
-    await request(`at a future epoch${suffix}`, { memberId, memberEpoch: memberEpoch + 1 }, all)
-    await request(`without an epoch${suffix}`, { memberId, memberEpoch: -1 }, all)
-    await request(`an unknown member${suffix}`, { memberId: UNKNOWN_ID, memberEpoch }, all)
     await request(
-      `an unknown member without an epoch${suffix}`,
+      `at the previous epoch${suffix} [STALE_MEMBER_EPOCH]`,
+      { memberId, memberEpoch: memberEpoch - 1 },
+      all,
+    )
+    await request(
+      `at a future epoch${suffix} [STALE_MEMBER_EPOCH]`,
+      { memberId, memberEpoch: memberEpoch + 1 },
+      all,
+    )
+    await request(
+      `without an epoch${suffix} [STALE_MEMBER_EPOCH]`,
+      { memberId, memberEpoch: -1 },
+      all,
+    )
+    await request(
+      `an unknown member${suffix} [UNKNOWN_MEMBER_ID]`,
+      { memberId: UNKNOWN_ID, memberEpoch },
+      all,
+    )
+    await request(
+      `an unknown member without an epoch${suffix} [UNKNOWN_MEMBER_ID]`,
       { memberId: UNKNOWN_ID, memberEpoch: -1 },
       all,
     )
-    await request(`an epoch with a null member id${suffix}`, { memberId: null, memberEpoch }, all)
-    await request(`an epoch with an empty member id${suffix}`, { memberId: '', memberEpoch }, all)
+    await request(
+      `an epoch with a null member id${suffix} [UNKNOWN_SERVER_ERROR]`,
+      { memberId: null, memberEpoch },
+      all,
+    )
+    await request(
+      `an epoch with an empty member id${suffix} [UNKNOWN_MEMBER_ID]`,
+      { memberId: '', memberEpoch },
+      all,
+    )
     const unknown = { groupId: `${groupId}-no`, memberId, memberEpoch }
     await request(`an unknown group${suffix}`, unknown, all)
   }
-  await t.request('several groups', ApiKey.OffsetFetch, version, {
+  await t.request('several groups [UNKNOWN_MEMBER_ID]', ApiKey.OffsetFetch, version, {
     groups: [
       { groupId, memberId, memberEpoch, topics: null },
       { groupId, memberId: UNKNOWN_ID, memberEpoch, topics: null },
@@ -166,11 +200,23 @@ async function inTransactions(t: Session, version: number): Promise<void> {
   if (version >= 3) {
     const { memberId, memberEpoch } = member
     await request('from a member', { memberId, generationId: memberEpoch })
-    await request('at the previous epoch', { memberId, generationId: memberEpoch - 1 })
-    await request('at a future epoch', { memberId, generationId: memberEpoch + 1 })
-    await request('without an epoch', { memberId, generationId: -1 })
-    await request('an unknown member', { memberId: UNKNOWN_ID, generationId: memberEpoch })
-    await request('an epoch without a member id', { memberId: '', generationId: memberEpoch })
+    await request('at the previous epoch [NONE]', { memberId, generationId: memberEpoch - 1 })
+    await request('at a future epoch [ILLEGAL_GENERATION, v6+ STALE_MEMBER_EPOCH]', {
+      memberId,
+      generationId: memberEpoch + 1,
+    })
+    await request('without an epoch [ILLEGAL_GENERATION, v6+ STALE_MEMBER_EPOCH]', {
+      memberId,
+      generationId: -1,
+    })
+    await request('an unknown member [UNKNOWN_MEMBER_ID]', {
+      memberId: UNKNOWN_ID,
+      generationId: memberEpoch,
+    })
+    await request('an epoch without a member id [UNKNOWN_MEMBER_ID]', {
+      memberId: '',
+      generationId: memberEpoch,
+    })
   }
   await endTransaction(t, producer, true)
   await t.request('committed', ApiKey.OffsetFetch, 8, { groups: [{ groupId, topics: null }] })
@@ -184,9 +230,12 @@ async function remove(t: Session): Promise<void> {
       groupId,
       topics: [{ name, partitions: [{ partitionIndex: 0 }, { partitionIndex: 7 }] }],
     })
-  await request('a subscribed topic', 'read')
-  await request('a subscribed topic that does not exist', 'unread')
-  await request('an unknown topic', 'no')
+  await request(
+    'a subscribed topic [GROUP_SUBSCRIBED_TO_TOPIC and UNKNOWN_TOPIC_OR_PARTITION]',
+    'read',
+  )
+  await request('a subscribed topic that does not exist [UNKNOWN_TOPIC_OR_PARTITION]', 'unread')
+  await request('an unknown topic [UNKNOWN_TOPIC_OR_PARTITION]', 'no')
   await member.leave('leaves')
   await request('a topic that was subscribed to', 'read')
 }
@@ -196,11 +245,11 @@ async function deleteGroups(t: Session, version: number): Promise<void> {
   const member = await memberOf(t, groupId)
   const request = (label: string, ...groupsNames: string[]) =>
     t.request(label, ApiKey.DeleteGroups, version, { groupsNames }, { unordered: true })
-  await request('with a member', groupId)
+  await request('with a member [NON_EMPTY_GROUP]', groupId)
   await member.leave('leaves')
-  await request('empty', groupId, UNKNOWN_ID)
-  await request('again', groupId)
-  await describeConsumers(t, 'deleted', groupId)
+  await request('empty [GROUP_ID_NOT_FOUND]', groupId, UNKNOWN_ID)
+  await request('again [GROUP_ID_NOT_FOUND]', groupId)
+  await describeConsumers(t, 'deleted [GROUP_ID_NOT_FOUND]', groupId)
   await member.join('joins again')
   await member.leave('leaves again')
   await t.requestUnrecorded(ApiKey.DeleteGroups, 2, { groupsNames: [groupId] })
@@ -259,10 +308,10 @@ async function list(t: Session, version: number): Promise<void> {
 async function describe(t: Session, version: number): Promise<void> {
   const request = (label: string, ...groups: string[]) =>
     t.request(label, ApiKey.DescribeGroups, version, { groups }, { unordered: true })
-  await request('a consumer group', 'kind-stable')
-  await request('an empty consumer group', 'kind-empty')
+  await request('a consumer group [v6+ GROUP_ID_NOT_FOUND]', 'kind-stable')
+  await request('an empty consumer group [v6+ GROUP_ID_NOT_FOUND]', 'kind-empty')
   await request('several kinds', 'kind-stable', 'kind-classic', 'kind-connect', 'kind-simple')
   for (const each of ['kind-classic', 'kind-connect', 'kind-simple', 'kind-completing']) {
-    await describeConsumers(t, each, each, version % 2)
+    await describeConsumers(t, `${each} [GROUP_ID_NOT_FOUND]`, each, version % 2)
   }
 }

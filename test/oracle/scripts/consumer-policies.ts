@@ -38,7 +38,7 @@ async function upgrade(t: Session): Promise<void> {
   const { memberId } = joined
   const members = [{ memberId }]
   await t.request('leaves', ApiKey.LeaveGroup, 5, { groupId: 'upgrade', members })
-  await consumer.join('joins an empty classic group')
+  await consumer.join('joins after the classic member left')
   await describeConsumers(t, 'joined', 'upgrade')
 }
 
@@ -49,7 +49,7 @@ async function downgrade(t: Session): Promise<void> {
   const body = joinBody('downgrade', { groupInstanceId: 'classic' })
   const joined = await t.request('joins a consumer group', ApiKey.JoinGroup, 9, body)
   await describeConsumers(t, 'after the classic join', 'downgrade')
-  await consumer.acknowledge('receives a revocation')
+  await consumer.acknowledge('heartbeats after the classic join')
   await consumer.leave('leaves')
   await t.request('left', ApiKey.DescribeGroups, 6, { groups: ['downgrade'] })
   await describeConsumers(t, 'left', 'downgrade')

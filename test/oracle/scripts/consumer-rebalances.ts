@@ -116,13 +116,13 @@ async function steps(t: Session): Promise<void> {
   await a.heartbeat('still reports its old assignment', { topicPartitions: all })
   await b.heartbeat('still waits')
   await a.heartbeat('reports too few partitions', {
-    topicPartitions: [{ ...all[0], partitions: [5] }],
+    topicPartitions: [{ ...all[0], partitions: [0] }],
   })
   await describe('a reported too few partitions')
   await b.heartbeat('gets some partitions')
   await describe('b got some partitions')
-  await a.heartbeat('sends the previous epoch', { memberEpoch: before })
-  await a.heartbeat('sends the previous epoch and its partitions', {
+  await a.heartbeat('sends the previous epoch [FENCED_MEMBER_EPOCH]', { memberEpoch: before })
+  await a.heartbeat('sends the previous epoch and its partitions [NONE]', {
     memberEpoch: before,
     topicPartitions: a.assigned,
   })
@@ -207,12 +207,12 @@ async function rebalanceTimeout(t: Session): Promise<void> {
   await b.join('joins')
   await a.heartbeat('receives a revocation')
   const gone: RequestOptions = { until: ({ errorCode }: Body) => errorCode !== 0 }
-  await a.heartbeat('exceeds the rebalance timeout', {}, gone)
+  await a.heartbeat('exceeds the rebalance timeout [UNKNOWN_MEMBER_ID]', {}, gone)
   await describeConsumers(t, 'a was removed', groupId)
   await b.heartbeat('gets all partitions')
   await a.join('joins again')
   await b.heartbeat('receives a revocation')
-  await b.heartbeat('exceeds the rebalance timeout', {}, gone)
+  await b.heartbeat('exceeds the rebalance timeout [UNKNOWN_MEMBER_ID]', {}, gone)
 }
 
 /** A member that stops sending heartbeats is removed. */
@@ -244,7 +244,7 @@ async function sessionTimeout(t: Session): Promise<void> {
     { groupIds: [groupId], includeAuthorizedOperations: false },
     { until: ({ groups }: Body) => groups[0].members.length === 0 },
   )
-  await a.heartbeat('heartbeats again')
+  await a.heartbeat('heartbeats again [UNKNOWN_MEMBER_ID]')
 }
 
 /** A member with an empty subscription joins after another member has left. */

@@ -41,21 +41,23 @@ async function restarts(t: Session): Promise<void> {
   await a.join('joins')
   await b.join('joins')
   await settle('both', a, b)
+  const { memberEpoch } = a
   await a.leave('leaves temporarily', LEAVE_STATIC)
   await describeConsumers(t, 'a is away', groupId)
   await b.acknowledge('heartbeats')
-  await a.heartbeat('heartbeats after leaving temporarily')
+  await a.heartbeat('heartbeats after leaving temporarily [FENCED_MEMBER_EPOCH]', { memberEpoch })
   await a.leave('leaves temporarily again', LEAVE_STATIC)
   const rejoined = new Member(t, groupId, 'a2', joinFields('i', 'red'))
   await rejoined.join('rejoins with a new member id')
   await describeConsumers(t, 'a is back', groupId)
   await rejoined.acknowledge('owns its previous partitions')
   await b.acknowledge('is unaffected')
-  await a.heartbeat('was replaced')
-  await a.acknowledge('was replaced, and acknowledges')
-  await a.join('was replaced, and joins')
-  await a.leave('was replaced, and leaves')
-  await a.leave('was replaced, and leaves temporarily', LEAVE_STATIC)
+  a.memberEpoch = memberEpoch
+  await a.heartbeat('was replaced [FENCED_INSTANCE_ID]')
+  await a.acknowledge('was replaced, and acknowledges [FENCED_INSTANCE_ID]')
+  await a.join('was replaced, and joins [UNRELEASED_INSTANCE_ID]')
+  await a.leave('was replaced, and leaves [FENCED_INSTANCE_ID]')
+  await a.leave('was replaced, and leaves temporarily [FENCED_INSTANCE_ID]', LEAVE_STATIC)
   await rejoined.leave('leaves permanently', LEAVE)
   await b.acknowledge('gets all partitions')
   await describeConsumers(t, 'a has left', groupId)
@@ -98,17 +100,19 @@ async function inUse(t: Session): Promise<void> {
   const a = new Member(t, groupId, 'a', joinFields('i', 'red'))
   await a.join('joins')
   const rival = new Member(t, groupId, 'rival', joinFields('i', 'red'))
-  await rival.join('joins as the same instance')
-  await rival.heartbeat('heartbeats as the same instance', { memberEpoch: a.memberEpoch })
-  await rival.leave('leaves as the same instance')
-  await rival.leave('leaves temporarily as the same instance', LEAVE_STATIC)
-  await a.join('joins again')
-  await a.heartbeat('sends another instance id', { instanceId: 'k' })
+  await rival.join('joins as the same instance [UNRELEASED_INSTANCE_ID]')
+  await rival.heartbeat('heartbeats as the same instance [FENCED_INSTANCE_ID]', {
+    memberEpoch: a.memberEpoch,
+  })
+  await rival.leave('leaves as the same instance [FENCED_INSTANCE_ID]')
+  await rival.leave('leaves temporarily as the same instance [FENCED_INSTANCE_ID]', LEAVE_STATIC)
+  await a.join('joins again [UNRELEASED_INSTANCE_ID]')
+  await a.heartbeat('sends another instance id [UNKNOWN_MEMBER_ID]', { instanceId: 'k' })
   await a.heartbeat('omits its instance id', { instanceId: null })
   await a.join('joins without its instance id', { instanceId: null })
   await describeConsumers(t, 'in use', groupId)
   await a.leave('leaves')
-  await rival.join('retries the join')
+  await rival.join('retries the join [NONE]')
   await describeConsumers(t, 'free again', groupId)
 }
 
@@ -141,7 +145,7 @@ async function expressions(t: Session): Promise<void> {
   await describeConsumers(t, 'the same regex', groupId)
   const c = new Member(t, groupId, 'c', expression('gr..n', 'red', 'blue'))
   await c.join('joins with a regex and topic names')
-  await c.join('is assigned', {}, assigned)
+  await c.join('is assigned a named topic', {}, assigned)
   await settle('three', a, b, c)
   await describeConsumers(t, 'three', groupId)
   await a.heartbeat('repeats its subscription', { subscribedTopicRegex: 'blue.*' })
@@ -176,12 +180,15 @@ async function badExpressions(t: Session): Promise<void> {
   const odd = ['a**', '[b-a]', '(?<name>a)', '(?P<name>a)', 'a{1001}', '\\p{Foo}', '(?z)', 'a++']
   for (const each of [...bad, ...odd]) {
     const member = new Member(t, `${groupId}-${each}`, 'a', expression(each))
-    await member.join(`joins with ${each}`)
+    const expected = each.includes('<name>') ? 'NONE' : 'INVALID_REGULAR_EXPRESSION'
+    await member.join(`joins with ${each} [${expected}]`)
   }
   const a = new Member(t, groupId, 'a', expression('blue'))
   await a.join('joins')
   await a.join('is assigned', {}, assigned)
-  await a.heartbeat('switches to an invalid regex', { subscribedTopicRegex: '(' })
+  await a.heartbeat('switches to an invalid regex [INVALID_REGULAR_EXPRESSION]', {
+    subscribedTopicRegex: '(',
+  })
   await a.acknowledge('heartbeats')
   await describeConsumers(t, 'after the invalid regex', groupId)
 }

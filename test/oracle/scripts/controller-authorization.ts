@@ -2,7 +2,7 @@ import { ApiKey, type ApiName } from '../../../src/protocol/api-keys.js'
 import { NO_TOPIC_ID } from '../../support/requests/fixtures.js'
 import { ADMIN, securedController } from '../../support/requests/secured.js'
 import type { Session } from '../../support/requests/session.js'
-import type { Resources } from '../authorization/case.js'
+import type { AuthorizationCase, Resources } from '../authorization/case.js'
 import { clusterCases } from '../authorization/cluster-cases.js'
 import { grant } from '../authorization/grants.js'
 import { requestAsEveryUser, usersOf } from '../authorization/matrix.js'
@@ -20,6 +20,7 @@ const EXCLUDED_APIS: ReadonlySet<ApiName> = new Set([
   'DeleteRecords',
   'DescribeProducers',
   'Metadata',
+  'DescribeCluster',
   'DescribeTopicPartitions',
   'AlterReplicaLogDirs',
   'DescribeLogDirs',
@@ -29,8 +30,17 @@ const EXCLUDED_APIS: ReadonlySet<ApiName> = new Set([
   'DescribeDelegationToken',
 ] as ApiName[])
 
-const CASES = [
+/** `endpointType` of DescribeCluster. */
+const CONTROLLERS = 2
+
+const CASES: readonly AuthorizationCase[] = [
   ...nodeCases,
+  {
+    label: 'authorized operations',
+    api: 'DescribeCluster',
+    version: 2,
+    body: { includeClusterAuthorizedOperations: true, endpointType: CONTROLLERS },
+  },
   ...[...topicCases, ...clusterCases, ...securityCases].filter(
     ({ api }) => !EXCLUDED_APIS.has(api),
   ),
@@ -42,7 +52,7 @@ export const controllerAuthorization: Script = {
   name: 'controller-authorization',
   defaultUser: ADMIN,
   isForController: true,
-  config: securedController(USERS),
+  config: { ...securedController(USERS), 'delegation.token.secret.key': 'a secret' },
   async run(t) {
     const resources = await prepare(t)
     await grant(t, USERS)

@@ -61,11 +61,11 @@ async function beforeCreation(t: Session): Promise<void> {
       const body = withTopicIds(t, { ...commitBody(groupId), ...unknownProducer })
       return t.request(label, ApiKey.TxnOffsetCommit, version, body)
     }
-    await request('before', 'g')
-    await request('before, with an empty group id', '')
+    await request('before [COORDINATOR_NOT_AVAILABLE]', 'g')
+    await request('before, with an empty group id [INVALID_GROUP_ID]', '')
   }
-  await t.request('before', ApiKey.OffsetCommit, 8, commitBody('g'))
-  await t.request('before', ApiKey.JoinGroup, 3, joinBody('g'))
+  await t.request('before [NOT_COORDINATOR]', ApiKey.OffsetCommit, 8, commitBody('g'))
+  await t.request('before [NOT_COORDINATOR]', ApiKey.JoinGroup, 3, joinBody('g'))
 }
 
 const IDS = Array.from({ length: 8 }, (_, index) => `some-${index}`)
@@ -141,19 +141,30 @@ async function groupsDeleted(t: Session, topic: Topic): Promise<void> {
   await remove(t, OFFSETS)
   const heartbeat = { groupId, memberId, generationId }
   const untilUnloaded: RequestOptions = { until: ({ errorCode }) => errorCode === NOT_COORDINATOR }
-  await t.request('topic deleted', ApiKey.Heartbeat, 3, heartbeat, untilUnloaded)
-  await member.heartbeat('has no coordinator', {}, untilUnloaded)
-  await t.request('topic deleted', ApiKey.JoinGroup, 3, joinBody(groupId, { memberId }))
-  await t.request('topic deleted', ApiKey.OffsetCommit, 8, commitBody(groupId))
-  await t.request('topic deleted', ApiKey.OffsetFetch, 8, { groups: [{ groupId, topics: null }] })
-  await t.request('topic deleted', ApiKey.DescribeGroups, 6, { groups: [groupId] })
-  await t.request('topic deleted', ApiKey.DeleteGroups, 2, { groupsNames: [groupId] })
-  await inTransaction('topic deleted')
+  await t.request('topic deleted [NOT_COORDINATOR]', ApiKey.Heartbeat, 3, heartbeat, untilUnloaded)
+  await member.heartbeat('has no coordinator [NOT_COORDINATOR]', {}, untilUnloaded)
+  await t.request(
+    'topic deleted [NOT_COORDINATOR]',
+    ApiKey.JoinGroup,
+    3,
+    joinBody(groupId, { memberId }),
+  )
+  await t.request('topic deleted [NOT_COORDINATOR]', ApiKey.OffsetCommit, 8, commitBody(groupId))
+  await t.request('topic deleted [NOT_COORDINATOR]', ApiKey.OffsetFetch, 8, {
+    groups: [{ groupId, topics: null }],
+  })
+  await t.request('topic deleted [NOT_COORDINATOR]', ApiKey.DescribeGroups, 6, {
+    groups: [groupId],
+  })
+  await t.request('topic deleted [NOT_COORDINATOR]', ApiKey.DeleteGroups, 2, {
+    groupsNames: [groupId],
+  })
+  await inTransaction('topic deleted [COORDINATOR_NOT_AVAILABLE]')
   await t.request('topic deleted', ApiKey.EndTxn, 5, { ...producer, committed: true })
   await awaitCompleted(t, producer.transactionalId)
   await prepareEveryGroup(t)
-  await t.request('topic recreated', ApiKey.Heartbeat, 3, heartbeat)
-  await member.heartbeat('is unknown')
+  await t.request('topic recreated [UNKNOWN_MEMBER_ID]', ApiKey.Heartbeat, 3, heartbeat)
+  await member.heartbeat('is unknown [GROUP_ID_NOT_FOUND]')
   await t.request('topic recreated', ApiKey.OffsetFetch, 8, {
     groups: [{ groupId: 'some-0', topics: null }],
   })
@@ -167,17 +178,33 @@ async function transactionsDeleted(t: Session, topic: Topic): Promise<void> {
   await write(t, 'open', topic, producer)
   await remove(t, STATE)
   const describe = { transactionalIds: [id] }
-  await t.request('topic deleted', ApiKey.DescribeTransactions, 0, describe, {
+  await t.request('topic deleted [NOT_COORDINATOR]', ApiKey.DescribeTransactions, 0, describe, {
     until: ({ transactionStates: [{ errorCode }] }) => errorCode === NOT_COORDINATOR,
   })
-  await t.request('topic deleted', ApiKey.InitProducerId, 5, initBody(id))
-  await t.request('topic deleted', ApiKey.EndTxn, 5, { ...producer, committed: true })
+  await t.request('topic deleted [NOT_COORDINATOR]', ApiKey.InitProducerId, 5, initBody(id))
+  await t.request('topic deleted [NOT_COORDINATOR]', ApiKey.EndTxn, 5, {
+    ...producer,
+    committed: true,
+  })
   const added = [{ name: topic.name, partitions: [1] }]
-  await t.request('topic deleted', ApiKey.AddPartitionsToTxn, 3, addBody(3, producer, added))
+  await t.request(
+    'topic deleted [NOT_COORDINATOR]',
+    ApiKey.AddPartitionsToTxn,
+    3,
+    addBody(3, producer, added),
+  )
   await write(t, 'topic deleted', topic, producer, 2)
   await prepareTransactions(t)
-  await t.request('topic recreated', ApiKey.DescribeTransactions, 0, describe)
-  await t.request('topic recreated', ApiKey.EndTxn, 5, { ...producer, committed: true })
+  await t.request(
+    'topic recreated [TRANSACTIONAL_ID_NOT_FOUND]',
+    ApiKey.DescribeTransactions,
+    0,
+    describe,
+  )
+  await t.request('topic recreated [INVALID_PRODUCER_ID_MAPPING]', ApiKey.EndTxn, 5, {
+    ...producer,
+    committed: true,
+  })
   await t.request('topic recreated', ApiKey.InitProducerId, 5, initBody(id))
   const producersRequest = { topics: [{ name: topic.name, partitionIndexes: [0] }] }
   await t.request('a hanging transaction', ApiKey.DescribeProducers, 0, producersRequest, {

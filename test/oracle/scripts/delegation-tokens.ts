@@ -52,16 +52,18 @@ export const anonymousDelegationTokens: Script = {
 
 async function sendTokenRequests(t: Session, on: string): Promise<void> {
   for (const version of versionsOf(ApiKey.CreateDelegationToken)) {
-    await create(t, 'one', on, {}, version)
+    await create(t, 'one [ANY_ERROR]', on, {}, version)
   }
-  await create(t, 'a renewer of type Group', on, { renewers: [principal('x', 'Group')] })
-  await create(t, 'for another user', on, ownedBy('bob'))
+  await create(t, 'a renewer of type Group [ANY_ERROR]', on, {
+    renewers: [principal('x', 'Group')],
+  })
+  await create(t, 'for another user [ANY_ERROR]', on, ownedBy('bob'))
   for (const version of versionsOf(ApiKey.RenewDelegationToken)) {
-    await renew(t, 'one', on, NO_HMAC, 1, version)
-    await expire(t, 'one', on, NO_HMAC, 1, version)
+    await renew(t, 'one [ANY_ERROR]', on, NO_HMAC, 1, version)
+    await expire(t, 'one [ANY_ERROR]', on, NO_HMAC, 1, version)
   }
   for (const version of versionsOf(ApiKey.DescribeDelegationToken)) {
-    await describe(t, 'all', on, null, version)
+    await describe(t, 'all [ANY_ERROR]', on, null, version)
   }
 }
 
@@ -72,27 +74,41 @@ async function ownTokens(t: Session, version: number): Promise<void> {
   await describe(t, 'no owners', 'alice', [], version)
   const other = Math.min(version, 2)
   await renew(t, 'by its owner', 'alice', hmac, -1, other)
-  await renew(t, 'by another user', 'bob', hmac, -1, other)
-  await renew(t, 'an unknown token', 'alice', NO_HMAC, -1, other)
-  await expire(t, 'by another user', 'bob', hmac, -1, other)
-  await expire(t, 'an unknown token', 'alice', Buffer.alloc(0), -1, other)
+  await renew(t, 'by another user [DELEGATION_TOKEN_OWNER_MISMATCH]', 'bob', hmac, -1, other)
+  await renew(t, 'an unknown token [DELEGATION_TOKEN_NOT_FOUND]', 'alice', NO_HMAC, -1, other)
+  await expire(t, 'by another user [DELEGATION_TOKEN_OWNER_MISMATCH]', 'bob', hmac, -1, other)
+  await expire(
+    t,
+    'an unknown token [DELEGATION_TOKEN_NOT_FOUND]',
+    'alice',
+    Buffer.alloc(0),
+    -1,
+    other,
+  )
   await expire(t, 'later', 'alice', hmac, DAY_MS, other)
   await expire(t, 'immediately', 'alice', hmac, -1, other)
   await awaitTokenRemoved(t, 'alice', hmac)
-  await expire(t, 'repeated', 'alice', hmac, -1, other)
+  await expire(t, 'repeated [DELEGATION_TOKEN_NOT_FOUND]', 'alice', hmac, -1, other)
   await describe(t, 'none left', 'alice', null, version)
 }
 
 async function othersTokens(t: Session): Promise<void> {
-  await create(t, 'for another user, unauthorized', 'alice', ownedBy('bob'))
+  await create(
+    t,
+    'for another user, unauthorized [DELEGATION_TOKEN_AUTHORIZATION_FAILED]',
+    'alice',
+    ownedBy('bob'),
+  )
   await create(t, 'an owner of type Group', 'admin', ownedBy('bob', 'Group'))
   await create(t, 'for an owner without a name', 'alice', ownedBy(''))
   await create(t, 'the requester as explicit owner', 'alice', ownedBy('alice'))
-  await create(t, 'a renewer of type Group', 'alice', { renewers: [principal('x', 'Group')] })
+  await create(t, 'a renewer of type Group [INVALID_PRINCIPAL_TYPE]', 'alice', {
+    renewers: [principal('x', 'Group')],
+  })
   const { hmac } = await create(t, 'for another user', 'admin', ownedBy('bob'))
   await awaitToken(t, 'bob', hmac)
   await renew(t, 'by its owner', 'bob', hmac, DAY_MS)
-  await renew(t, 'by its requester', 'admin', hmac, DAY_MS)
+  await renew(t, 'by its requester [DELEGATION_TOKEN_OWNER_MISMATCH]', 'admin', hmac, DAY_MS)
   await expire(t, 'by its owner', 'bob', hmac, -1)
   await awaitTokenRemoved(t, 'bob', hmac)
 }
@@ -197,13 +213,35 @@ async function tokenAuthentication(t: Session): Promise<void> {
   const { hmac, tokenId } = await create(t, 'a token for authentication', 'admin', ownedBy('bob'))
   await awaitToken(t, 'bob', hmac)
   await authenticateWithToken(t, 'a token', tokenId, hmac)
-  await create(t, 'authenticated with a token', 'a token', {})
-  await renew(t, 'authenticated with a token', 'a token', hmac, -1)
-  await expire(t, 'authenticated with a token', 'a token', hmac, -1)
-  await describe(t, 'authenticated with a token', 'a token', null)
+  await create(
+    t,
+    'authenticated with a token [DELEGATION_TOKEN_REQUEST_NOT_ALLOWED]',
+    'a token',
+    {},
+  )
+  await renew(
+    t,
+    'authenticated with a token [DELEGATION_TOKEN_REQUEST_NOT_ALLOWED]',
+    'a token',
+    hmac,
+    -1,
+  )
+  await expire(
+    t,
+    'authenticated with a token [DELEGATION_TOKEN_REQUEST_NOT_ALLOWED]',
+    'a token',
+    hmac,
+    -1,
+  )
+  await describe(
+    t,
+    'authenticated with a token [DELEGATION_TOKEN_REQUEST_NOT_ALLOWED]',
+    'a token',
+    null,
+  )
   await expire(t, 'a token that is in use', 'bob', hmac, -1)
   await awaitTokenRemoved(t, 'bob', hmac)
-  await authenticateWithToken(t, 'an expired token', tokenId, hmac)
+  await authenticateWithToken(t, 'an expired token [SASL_AUTHENTICATION_FAILED]', tokenId, hmac)
 }
 
 async function authenticateWithToken(t: Session, on: string, user: string, hmac: Buffer) {

@@ -13,7 +13,9 @@ export const elections: Script = {
     for (const version of versionsOf(ApiKey.ElectLeaders)) await electLeaders(t, version)
     for (const version of versionsOf(ApiKey.DescribeQuorum)) await describeQuorum(t, version)
     for (const brokerId of [2, -1]) {
-      await t.request(`broker ${brokerId}`, ApiKey.UnregisterBroker, 0, { brokerId })
+      await t.request(`broker ${brokerId} [BROKER_ID_NOT_REGISTERED]`, ApiKey.UnregisterBroker, 0, {
+        brokerId,
+      })
     }
   },
 }
@@ -29,16 +31,20 @@ async function electLeaders(t: Session, version: number): Promise<void> {
     return t.request(label, ApiKey.ElectLeaders, version, { ...request, ...type }, { unordered })
   }
   for (const type of types) {
-    await elect(`type ${type}`, type, {})
+    await elect(`type ${type} [ELECTION_NOT_NEEDED]`, type, {})
     await elect(`type ${type}, all partitions`, type, { topicPartitions: null })
     await elect(`type ${type}, no partitions`, type, { topicPartitions: [] })
-    await elect(`type ${type}, unknown partitions`, type, {
-      topicPartitions: [
-        { topic, partitions: [1, 2, -1] },
-        { topic: `${topic}-no`, partitions: [0] },
-        { topic: 'a b', partitions: [] },
-      ],
-    })
+    await elect(
+      `type ${type}, unknown partitions [ELECTION_NOT_NEEDED and UNKNOWN_TOPIC_OR_PARTITION]`,
+      type,
+      {
+        topicPartitions: [
+          { topic, partitions: [1, 2, -1] },
+          { topic: `${topic}-no`, partitions: [0] },
+          { topic: 'a b', partitions: [] },
+        ],
+      },
+    )
     await elect(`type ${type}, duplicate partitions`, type, {
       topicPartitions: [
         { topic, partitions: [0, 0] },
@@ -46,11 +52,11 @@ async function electLeaders(t: Session, version: number): Promise<void> {
       ],
     })
   }
-  await elect('timeout 0', PREFERRED, { timeoutMs: 0 })
-  await elect('timeout -1', PREFERRED, { timeoutMs: -1 })
+  await elect('timeout 0 [REQUEST_TIMED_OUT]', PREFERRED, { timeoutMs: 0 })
+  await elect('timeout -1 [REQUEST_TIMED_OUT]', PREFERRED, { timeoutMs: -1 })
   if (version === 0) return
-  for (const type of [2, -1]) await elect(`type ${type}`, type, {})
-  await elect('an unknown type, all partitions', 2, { topicPartitions: null })
+  for (const type of [2, -1]) await elect(`type ${type} [INVALID_REQUEST]`, type, {})
+  await elect('an unknown type, all partitions [INVALID_REQUEST]', 2, { topicPartitions: null })
 }
 
 /** Describes a single-voter quorum, ignoring offsets and timestamps. */
@@ -66,10 +72,14 @@ async function describeQuorum(t: Session, version: number): Promise<void> {
   const metadata = { topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }
   await request('the metadata log', [metadata])
   await request('an empty request', [])
-  await request('another topic', [{ ...metadata, topicName: 'orders' }])
-  await request('another partition', [{ ...metadata, partitions: [{ partitionIndex: 1 }] }])
-  await request('no partition', [{ ...metadata, partitions: [] }])
-  await request('the log twice', [metadata, metadata])
+  await request('another topic [UNKNOWN_TOPIC_OR_PARTITION]', [
+    { ...metadata, topicName: 'orders' },
+  ])
+  await request('another partition [UNKNOWN_TOPIC_OR_PARTITION]', [
+    { ...metadata, partitions: [{ partitionIndex: 1 }] },
+  ])
+  await request('no partition [NONE]', [{ ...metadata, partitions: [] }])
+  await request('the log twice [UNKNOWN_TOPIC_OR_PARTITION]', [metadata, metadata])
 }
 
 const PROGRESS: ReadonlySet<string> = new Set([

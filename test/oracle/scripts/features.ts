@@ -33,29 +33,36 @@ async function validation(t: Session, version: number): Promise<void> {
   const request = (label: string, ...updates: Update[]) => update(t, label, version, updates)
   await request('an empty request')
   await request('the current levels', [METADATA, 30], ['group.version', 1])
-  await request('an unknown feature', ['no.such', 1])
-  await request('an unknown feature at level 0', ['no.such', 0])
-  await request('a negative level', ['group.version', -1])
-  await request('a level too high', ['group.version', 9])
-  await request('metadata.version too high', [METADATA, 99])
-  await request('metadata.version too low', [METADATA, 1, SAFE])
-  await request('a downgrade as an upgrade', ['group.version', 0])
-  await request('a downgrade of metadata.version as an upgrade', [METADATA, 29])
-  await request('a lossy downgrade of metadata.version', [METADATA, 29, SAFE])
+  await request('an unknown feature [INVALID_UPDATE_VERSION]', ['no.such', 1])
+  await request('an unknown feature at level 0 [INVALID_UPDATE_VERSION]', ['no.such', 0])
+  await request('a negative level [INVALID_UPDATE_VERSION]', ['group.version', -1])
+  await request('a level too high [INVALID_UPDATE_VERSION]', ['group.version', 9])
+  await request('metadata.version too high [INVALID_UPDATE_VERSION]', [METADATA, 99])
+  await request('metadata.version too low [INVALID_UPDATE_VERSION]', [METADATA, 1, SAFE])
+  await request('a downgrade as an upgrade [INVALID_UPDATE_VERSION]', ['group.version', 0])
+  await request('a downgrade of metadata.version as an upgrade [INVALID_UPDATE_VERSION]', [
+    METADATA,
+    29,
+  ])
+  await request('a lossy downgrade of metadata.version [INVALID_UPDATE_VERSION]', [
+    METADATA,
+    29,
+    SAFE,
+  ])
   await request(
-    'one valid and two invalid updates',
+    'one valid and two invalid updates [INVALID_UPDATE_VERSION]',
     ['group.version', 1],
     ['share.version', 7],
     ['no.such', 1],
   )
   await request('a feature twice', ['group.version', 9], ['group.version', 1])
-  await request('kraft.version too high', ['kraft.version', 9])
+  await request('kraft.version too high [INVALID_UPDATE_VERSION]', ['kraft.version', 9])
   if (version === 0) return
-  await request('an unsafe downgrade', [METADATA, 29, UNSAFE])
+  await request('an unsafe downgrade [INVALID_UPDATE_VERSION]', [METADATA, 29, UNSAFE])
   await request('a downgrade to the current level', ['group.version', 1, SAFE])
-  await request('upgrade type 0', ['group.version', 1, 0])
-  await request('an unknown upgrade type', ['group.version', 1, 7])
-  await request('a downgrade of kraft.version', ['kraft.version', 0, SAFE])
+  await request('upgrade type 0 [INVALID_UPDATE_VERSION]', ['group.version', 1, 0])
+  await request('an unknown upgrade type [INVALID_UPDATE_VERSION]', ['group.version', 1, 7])
+  await request('a downgrade of kraft.version to its current level', ['kraft.version', 0, SAFE])
   await t.request('validate only', ApiKey.UpdateFeatures, version, {
     featureUpdates: [{ feature: 'group.version', maxVersionLevel: 0, upgradeType: SAFE }],
     validateOnly: true,
@@ -65,7 +72,7 @@ async function validation(t: Session, version: number): Promise<void> {
 async function levelChanges(t: Session): Promise<void> {
   const request = (label: string, ...updates: Update[]) => update(t, label, 2, updates)
   await request('a downgrade', [ELR, 0, SAFE])
-  await request('a downgrade to a higher level', [ELR, 1, SAFE])
+  await request('a downgrade to a higher level [INVALID_UPDATE_VERSION]', [ELR, 1, SAFE])
   await request('an upgrade', [ELR, 1])
   await request('two downgrades', ['group.version', 0, SAFE], ['share.version', 0, UNSAFE])
   const { finalizedFeatures } = await t.requestUnrecorded(ApiKey.ApiVersions, 4, {

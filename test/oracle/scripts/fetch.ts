@@ -41,43 +41,58 @@ async function eachVersion(t: Session, version: number): Promise<void> {
   await request('from within a batch', [{ fetchOffset: 1 }])
   await request('the second batch', [{ fetchOffset: 3 }])
   await request('at the end', [{ fetchOffset: 5 }])
-  await request('past the end', [{ fetchOffset: 6 }])
-  await request('before the start', [{ fetchOffset: -1 }])
+  await request('past the end [OFFSET_OUT_OF_RANGE]', [{ fetchOffset: 6 }])
+  await request('before the start [OFFSET_OUT_OF_RANGE]', [{ fetchOffset: -1 }])
   await request('an empty partition', [{ partition: 1 }])
-  await request('an unknown partition', [{ partition: 9 }])
-  await request('an unknown topic', [{}], {}, unknown)
+  await request('an unknown partition [UNKNOWN_TOPIC_OR_PARTITION]', [{ partition: 9 }])
+  await request(
+    'an unknown topic [UNKNOWN_TOPIC_OR_PARTITION, v13+ UNKNOWN_TOPIC_ID]',
+    [{}],
+    {},
+    unknown,
+  )
   await request('both partitions', [{}, { partition: 1 }])
   await request('read committed', [{}], { isolationLevel: 1 })
-  await request('an error with read committed', [{ fetchOffset: 9 }], { isolationLevel: 1 })
-  await request('an invalid isolation level', [{}], { isolationLevel: 2 })
+  await request('an error with read committed [OFFSET_OUT_OF_RANGE]', [{ fetchOffset: 9 }], {
+    isolationLevel: 1,
+  })
+  await request('an invalid isolation level [ANY_ERROR]', [{}], { isolationLevel: 2 })
   await request('no topics', [], { topics: [] })
-  await request('valid and unknown partitions', [
+  await request('valid and unknown partitions [UNKNOWN_TOPIC_OR_PARTITION]', [
     { partition: 9 },
     {},
     { partition: 8 },
     { partition: 1 },
   ])
   await request('a partition twice', [{}, { partition: 1 }, { fetchOffset: 3 }])
-  await request('a negative size', [{ partitionMaxBytes: -1 }])
+  await request('a negative size [ANY_ERROR]', [{ partitionMaxBytes: -1 }])
   await request('a negative size at the end', [{ partitionMaxBytes: -1, fetchOffset: 5 }])
-  await request('negative maxBytes', [{}, { partition: 1 }], { maxBytes: -1 })
+  await request('negative maxBytes [ANY_ERROR]', [{}, { partition: 1 }], { maxBytes: -1 })
   await request('negative minBytes', [{}], { minBytes: -1, maxWaitMs: 10_000 })
-  await request('a very large offset', [{ fetchOffset: Number.MAX_SAFE_INTEGER }])
+  await request('a very large offset [OFFSET_OUT_OF_RANGE]', [
+    { fetchOffset: Number.MAX_SAFE_INTEGER },
+  ])
   for (const replicaId of [-3, -2, 0, 5]) {
     const replica = version < 15 ? { replicaId } : { replicaState: { replicaId, replicaEpoch: -1 } }
     await request(`replica ${replicaId}`, [{}], replica)
-    await request(`replica ${replicaId} of an unknown partition`, [{ partition: 9 }], replica)
+    await request(
+      `replica ${replicaId} of an unknown partition [UNKNOWN_TOPIC_OR_PARTITION]`,
+      [{ partition: 9 }],
+      replica,
+    )
     if (version >= 9)
       await request(`replica ${replicaId} with an epoch`, [{ currentLeaderEpoch: 0 }], replica)
   }
   if (version >= 9) {
     await request('the current epoch', [{ currentLeaderEpoch: 0 }])
-    await request('a future epoch', [{ currentLeaderEpoch: 5 }])
-    await request('a negative epoch', [{ currentLeaderEpoch: -7 }])
+    await request('a future epoch [UNKNOWN_LEADER_EPOCH]', [{ currentLeaderEpoch: 5 }])
+    await request('a negative epoch [NONE]', [{ currentLeaderEpoch: -7 }])
   }
   if (version >= 12) {
     await request('a known last fetched epoch', [{ fetchOffset: 3, lastFetchedEpoch: 0 }])
-    await request('a future last fetched epoch', [{ fetchOffset: 3, lastFetchedEpoch: 4 }])
+    await request('a future last fetched epoch [OFFSET_OUT_OF_RANGE]', [
+      { fetchOffset: 3, lastFetchedEpoch: 4 },
+    ])
     await request('a diverging epoch', [{ fetchOffset: 9, lastFetchedEpoch: 0 }])
     const diverged = [{ fetchOffset: 9, lastFetchedEpoch: 0 }]
     await request('a diverging epoch, read committed', diverged, { isolationLevel: 1 })
@@ -120,16 +135,28 @@ async function sessions(t: Session): Promise<void> {
   await request('an empty request', [], { ...none, sessionId, sessionEpoch: 3 })
   await produceTo(t, 'sessions', batchOf(['two']), 1)
   await request('another partition', [], { ...none, sessionId, sessionEpoch: 4 })
-  await request('a repeated epoch', [], { ...none, sessionId, sessionEpoch: 4 })
-  await request('a skipped epoch', [], { ...none, sessionId, sessionEpoch: 9 })
+  await request('a repeated epoch [INVALID_FETCH_SESSION_EPOCH]', [], {
+    ...none,
+    sessionId,
+    sessionEpoch: 4,
+  })
+  await request('a skipped epoch [INVALID_FETCH_SESSION_EPOCH]', [], {
+    ...none,
+    sessionId,
+    sessionEpoch: 9,
+  })
   await request('forgotten', [], {
     ...none,
     sessionId,
     sessionEpoch: 5,
     forgottenTopicsData: [{ topicId, partitions: [1] }],
   })
-  await request('an unknown session', [], { ...none, sessionId: 12345, sessionEpoch: 1 })
-  await request('an unknown topic in the session', [], {
+  await request('an unknown session [FETCH_SESSION_ID_NOT_FOUND]', [], {
+    ...none,
+    sessionId: 12345,
+    sessionEpoch: 1,
+  })
+  await request('an unknown topic in the session [UNKNOWN_TOPIC_ID]', [], {
     topics: [
       {
         topicId: NO_TOPIC_ID,
@@ -140,7 +167,11 @@ async function sessions(t: Session): Promise<void> {
     sessionEpoch: 6,
   })
   await request('closed', [], { ...none, sessionId, sessionEpoch: -1 })
-  await request('after it was closed', [], { ...none, sessionId, sessionEpoch: 7 })
+  await request('after it was closed [FETCH_SESSION_ID_NOT_FOUND]', [], {
+    ...none,
+    sessionId,
+    sessionEpoch: 7,
+  })
   await sessionRules(t, topicId)
 }
 
@@ -160,28 +191,52 @@ async function sessionRules(t: Session, topicId: string): Promise<void> {
   const none = { topics: [] }
   await produceTo(t, 'sessions', batchOf(['three']), 2)
   await request('without partitions', [], { ...none, sessionEpoch: 0 })
-  const first = await request('a session with an error', [{ partition: 9 }, ...all], {
-    sessionEpoch: 0,
-  })
+  const first = await request(
+    'a session with an error [UNKNOWN_TOPIC_OR_PARTITION]',
+    [{ partition: 9 }, ...all],
+    {
+      sessionEpoch: 0,
+    },
+  )
   let sessionId: number = first.sessionId
   await request('limited', [], { ...none, sessionId, sessionEpoch: 1, maxBytes: 1 })
   await request('limited again', [], { ...none, sessionId, sessionEpoch: 2, maxBytes: 1 })
   await request('limited once more', [], { ...none, sessionId, sessionEpoch: 3, maxBytes: 1 })
-  await send(12, 'by name', [], { ...none, sessionId, sessionEpoch: 4 })
-  await request('the maximum epoch', [], { ...none, sessionId, sessionEpoch: 0x7fffffff })
-  await request('a negative epoch', [], { ...none, sessionId, sessionEpoch: -2 })
+  await send(12, 'by name [FETCH_SESSION_TOPIC_ID_ERROR]', [], {
+    ...none,
+    sessionId,
+    sessionEpoch: 4,
+  })
+  await request('the maximum epoch [INVALID_FETCH_SESSION_EPOCH]', [], {
+    ...none,
+    sessionId,
+    sessionEpoch: 0x7fffffff,
+  })
+  await request('a negative epoch [INVALID_FETCH_SESSION_EPOCH]', [], {
+    ...none,
+    sessionId,
+    sessionEpoch: -2,
+  })
   const second = await request('replacing a session', all, { sessionId, sessionEpoch: 0 })
-  await request('the replaced session', [], { ...none, sessionId, sessionEpoch: 4 })
+  await request('the replaced session [FETCH_SESSION_ID_NOT_FOUND]', [], {
+    ...none,
+    sessionId,
+    sessionEpoch: 4,
+  })
   sessionId = second.sessionId
   await request('all forgotten', [{ partition: 1, fetchOffset: 1 }], {
     sessionId,
     sessionEpoch: 1,
     forgottenTopicsData: [{ topicId, partitions: [0, 1, 2] }],
   })
-  await request('after all was forgotten', [], { ...none, sessionId, sessionEpoch: 2 })
+  await request('after all was forgotten [FETCH_SESSION_ID_NOT_FOUND]', [], {
+    ...none,
+    sessionId,
+    sessionEpoch: 2,
+  })
   const named = await send(12, 'named', all, { sessionEpoch: 0 })
   sessionId = named.sessionId
-  await request('by id', [], { ...none, sessionId, sessionEpoch: 1 })
+  await request('by id [FETCH_SESSION_TOPIC_ID_ERROR]', [], { ...none, sessionId, sessionEpoch: 1 })
   await send(7, 'by name again', [], { ...none, sessionId, sessionEpoch: 1 })
   await send(11, 'forgotten by name', [], {
     ...none,
@@ -257,8 +312,16 @@ async function changingTopics(t: Session, version: number): Promise<void> {
   await t.requestUnrecorded(ApiKey.ListOffsets, 1, list, {
     until: ({ topics }) => topics[0].partitions[0].errorCode === 3,
   })
-  await request('a deleted topic', [], { topics: [], sessionId, sessionEpoch: 1 })
+  await request('a deleted topic [UNKNOWN_TOPIC_OR_PARTITION]', [], {
+    topics: [],
+    sessionId,
+    sessionEpoch: 1,
+  })
   await createTopic(t, name)
-  await request('the recreated topic', [], { topics: [], sessionId, sessionEpoch: 2 })
+  await request('the recreated topic [NONE, v13+ INCONSISTENT_TOPIC_ID]', [], {
+    topics: [],
+    sessionId,
+    sessionEpoch: 2,
+  })
   await request('repeated', [{}], { sessionId, sessionEpoch: 3 })
 }

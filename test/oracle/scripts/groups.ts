@@ -1,5 +1,5 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { prepareGroups, UNKNOWN_ID } from '../../support/requests/fixtures.js'
+import { createTopic, prepareGroups, UNKNOWN_ID } from '../../support/requests/fixtures.js'
 import {
   ASSIGNMENT,
   join,
@@ -16,6 +16,7 @@ export const groups: Script = {
   name: 'groups',
   async run(t) {
     await prepareGroups(t)
+    await createTopic(t, 'a')
     for (const version of versionsOf(ApiKey.JoinGroup)) await invalidJoins(t, version)
     for (const version of versionsOf(ApiKey.JoinGroup)) await oneMember(t, version)
     await staticMember(t)
@@ -32,16 +33,21 @@ async function invalidJoins(t: Session, version: number): Promise<void> {
   const group = topicName('refused', version)
   const request = (label: string, more: object) =>
     t.request(label, ApiKey.JoinGroup, version, joinBody(group, more))
-  await t.request('an empty group id', ApiKey.JoinGroup, version, joinBody(''))
-  await request('too short a session timeout', { sessionTimeoutMs: 1 })
-  await request('too long a session timeout', { sessionTimeoutMs: 100_000_000 })
-  await request('an unknown member', { memberId: UNKNOWN_ID })
-  await request('no protocols', { protocols: [] })
-  await request('no protocol type', { protocolType: '' })
+  await t.request('an empty group id [INVALID_GROUP_ID]', ApiKey.JoinGroup, version, joinBody(''))
+  await request('too short a session timeout [INVALID_SESSION_TIMEOUT]', { sessionTimeoutMs: 1 })
+  await request('too long a session timeout [INVALID_SESSION_TIMEOUT]', {
+    sessionTimeoutMs: 100_000_000,
+  })
+  await request('an unknown member [UNKNOWN_MEMBER_ID]', { memberId: UNKNOWN_ID })
+  await request('no protocols [INCONSISTENT_GROUP_PROTOCOL]', { protocols: [] })
+  await request('no protocol type [INCONSISTENT_GROUP_PROTOCOL]', { protocolType: '' })
   if (version >= 5) {
     await request('an empty instance id', { groupInstanceId: '' })
     await request('a bad instance id', { groupId: `${group}-bad`, groupInstanceId: 'a b' })
-    await request('an unknown static member', { groupInstanceId: 'i', memberId: UNKNOWN_ID })
+    await request('an unknown static member [UNKNOWN_MEMBER_ID]', {
+      groupInstanceId: 'i',
+      memberId: UNKNOWN_ID,
+    })
   }
 }
 
@@ -50,13 +56,13 @@ async function oneMember(t: Session, version: number): Promise<void> {
   const joined = await join(t, version, groupId)
   const { memberId, generationId } = joined
   await t.request(
-    'another protocol type',
+    'another protocol type [INCONSISTENT_GROUP_PROTOCOL]',
     ApiKey.JoinGroup,
     version,
     joinBody(groupId, { protocolType: 'connect' }),
   )
   await t.request(
-    'no common protocol',
+    'no common protocol [INCONSISTENT_GROUP_PROTOCOL]',
     ApiKey.JoinGroup,
     version,
     joinBody(groupId, { protocols: [{ name: 'other', metadata: PROTOCOL_METADATA }] }),
@@ -70,11 +76,18 @@ async function oneMember(t: Session, version: number): Promise<void> {
     const heartbeat = (label: string, more: object) =>
       t.request(label, ApiKey.Heartbeat, v, { groupId, memberId, generationId, ...more })
     await heartbeat('heartbeat', {})
-    await heartbeat('heartbeat of another generation', { generationId: generationId + 1 })
-    await heartbeat('heartbeat of an unknown member', { memberId: UNKNOWN_ID })
-    await heartbeat('heartbeat to an unknown group', { groupId: `${groupId}-no` })
-    await heartbeat('heartbeat to an empty group id', { groupId: '' })
-    if (v >= 3) await heartbeat('heartbeat of an unknown instance', { groupInstanceId: UNKNOWN_ID })
+    await heartbeat('heartbeat of another generation [ILLEGAL_GENERATION]', {
+      generationId: generationId + 1,
+    })
+    await heartbeat('heartbeat of an unknown member [UNKNOWN_MEMBER_ID]', { memberId: UNKNOWN_ID })
+    await heartbeat('heartbeat to an unknown group [UNKNOWN_MEMBER_ID]', {
+      groupId: `${groupId}-no`,
+    })
+    await heartbeat('heartbeat to an empty group id [INVALID_GROUP_ID]', { groupId: '' })
+    if (v >= 3)
+      await heartbeat('heartbeat of an unknown instance [UNKNOWN_MEMBER_ID]', {
+        groupInstanceId: UNKNOWN_ID,
+      })
   }
   await t.request('rejoin', ApiKey.JoinGroup, version, joinBody(groupId, { memberId }))
   await leave(t, Math.min(version, 5), groupId, memberId)
@@ -88,14 +101,21 @@ async function invalidSyncs(
 ): Promise<void> {
   const request = (label: string, more: object) =>
     t.request(label, ApiKey.SyncGroup, version, syncBody(groupId, joined, more))
-  await request('sync of another generation', { generationId: 77 })
-  await request('sync of an unknown member', { memberId: UNKNOWN_ID })
-  await request('sync to an unknown group', { groupId: `${groupId}-no` })
-  if (version >= 3) await request('sync of an unknown instance', { groupInstanceId: UNKNOWN_ID })
+  await request('sync of another generation [ILLEGAL_GENERATION]', { generationId: 77 })
+  await request('sync of an unknown member [UNKNOWN_MEMBER_ID]', { memberId: UNKNOWN_ID })
+  await request('sync to an unknown group [UNKNOWN_MEMBER_ID]', { groupId: `${groupId}-no` })
+  if (version >= 3)
+    await request('sync of an unknown instance [UNKNOWN_MEMBER_ID]', {
+      groupInstanceId: UNKNOWN_ID,
+    })
   if (version >= 5) {
-    await request('sync with another protocol', { protocolName: 'roundrobin' })
-    await request('sync with another protocol type', { protocolType: 'connect' })
-    await request('sync with no protocol', { protocolName: null })
+    await request('sync with another protocol [INCONSISTENT_GROUP_PROTOCOL]', {
+      protocolName: 'roundrobin',
+    })
+    await request('sync with another protocol type [INCONSISTENT_GROUP_PROTOCOL]', {
+      protocolType: 'connect',
+    })
+    await request('sync with no protocol [INCONSISTENT_GROUP_PROTOCOL]', { protocolName: null })
   }
 }
 
@@ -107,22 +127,32 @@ async function leave(
 ): Promise<void> {
   const body = (id: string) =>
     version >= 3 ? { groupId, members: [{ memberId: id }] } : { groupId, memberId: id }
-  await t.request('leave of an unknown member', ApiKey.LeaveGroup, version, body(UNKNOWN_ID))
+  await t.request(
+    'leave of an unknown member [UNKNOWN_MEMBER_ID]',
+    ApiKey.LeaveGroup,
+    version,
+    body(UNKNOWN_ID),
+  )
   await t.request('leave', ApiKey.LeaveGroup, version, body(memberId))
-  await t.request('leave again', ApiKey.LeaveGroup, version, body(memberId))
-  await t.request('leave of an unknown group', ApiKey.LeaveGroup, version, {
+  await t.request('leave again [UNKNOWN_MEMBER_ID]', ApiKey.LeaveGroup, version, body(memberId))
+  await t.request('leave of an unknown group [UNKNOWN_MEMBER_ID]', ApiKey.LeaveGroup, version, {
     ...body(memberId),
     groupId: `${groupId}-no`,
   })
   if (version < 3) return
-  await t.request('leave of unknown members of an unknown group', ApiKey.LeaveGroup, version, {
-    groupId: `${groupId}-no`,
-    members: [
-      { memberId: '', groupInstanceId: 'i' },
-      { memberId, groupInstanceId: 'j' },
-      { memberId },
-    ],
-  })
+  await t.request(
+    'leave of unknown members of an unknown group [UNKNOWN_MEMBER_ID]',
+    ApiKey.LeaveGroup,
+    version,
+    {
+      groupId: `${groupId}-no`,
+      members: [
+        { memberId: '', groupInstanceId: 'i' },
+        { memberId, groupInstanceId: 'j' },
+        { memberId },
+      ],
+    },
+  )
 }
 
 async function staticMember(t: Session): Promise<void> {
@@ -147,15 +177,20 @@ async function staticMember(t: Session): Promise<void> {
     memberId: joined.memberId,
     generationId: joined.generationId,
   }
-  await t.request('fenced', ApiKey.Heartbeat, 4, asOld)
-  await t.request('fenced', ApiKey.JoinGroup, 9, joinBody(groupId, asOld))
-  await t.request('fenced', ApiKey.SyncGroup, 5, syncBody(groupId, joined, { groupInstanceId }))
-  await t.request('fenced', ApiKey.OffsetCommit, 9, {
+  await t.request('fenced [FENCED_INSTANCE_ID]', ApiKey.Heartbeat, 4, asOld)
+  await t.request('fenced [FENCED_INSTANCE_ID]', ApiKey.JoinGroup, 9, joinBody(groupId, asOld))
+  await t.request(
+    'fenced [FENCED_INSTANCE_ID]',
+    ApiKey.SyncGroup,
+    5,
+    syncBody(groupId, joined, { groupInstanceId }),
+  )
+  await t.request('fenced [FENCED_INSTANCE_ID]', ApiKey.OffsetCommit, 9, {
     groupId,
     groupInstanceId,
     memberId: joined.memberId,
     generationIdOrMemberEpoch: joined.generationId,
-    topics: [],
+    topics: [{ name: 'a', partitions: [{ partitionIndex: 0, committedOffset: 1n }] }],
   })
   await t.request(
     'the new member',
@@ -164,7 +199,7 @@ async function staticMember(t: Session): Promise<void> {
     syncBody(groupId, again, { groupInstanceId }),
   )
   await t.request('described', ApiKey.DescribeGroups, 6, { groups: [groupId] })
-  await t.request('fenced', ApiKey.LeaveGroup, 5, {
+  await t.request('fenced [FENCED_INSTANCE_ID]', ApiKey.LeaveGroup, 5, {
     groupId,
     members: [{ memberId: joined.memberId, groupInstanceId }],
   })
@@ -181,7 +216,7 @@ async function staticMember(t: Session): Promise<void> {
 async function protocolTwice(t: Session): Promise<void> {
   const protocol = { name: 'range', metadata: PROTOCOL_METADATA }
   const body = joinBody('protocol-twice', { protocols: [protocol, protocol] })
-  await t.request('a protocol twice', ApiKey.JoinGroup, 3, body, {
+  await t.request('a protocol twice [SILENCE]', ApiKey.JoinGroup, 3, body, {
     on: 'protocol twice',
     timeoutMs: 2_000,
     deviation: 'unanswered-requests',
@@ -191,10 +226,15 @@ async function protocolTwice(t: Session): Promise<void> {
 /** A member id that was given to a dynamic member is used by a static one. */
 async function pendingStatic(t: Session): Promise<void> {
   const groupId = 'pending-static'
-  const { memberId } = await t.request('pending', ApiKey.JoinGroup, 9, joinBody(groupId))
+  const { memberId } = await t.request(
+    'pending [MEMBER_ID_REQUIRED]',
+    ApiKey.JoinGroup,
+    9,
+    joinBody(groupId),
+  )
   const asStatic = joinBody(groupId, { memberId, groupInstanceId: 'i' })
   for (const version of [5, 9]) {
-    await t.request('with an instance id', ApiKey.JoinGroup, version, asStatic)
+    await t.request('with an instance id [ANY_ERROR]', ApiKey.JoinGroup, version, asStatic)
   }
   const joined = await t.request('without', ApiKey.JoinGroup, 9, joinBody(groupId, { memberId }))
   await t.request('leave', ApiKey.LeaveGroup, 3, {
@@ -227,7 +267,12 @@ async function twoMembers(t: Session): Promise<void> {
     { groupId, memberId: first.memberId, generationId: first.generationId },
     { until: (body) => body.errorCode === 27 },
   )
-  await t.request('during the rebalance', ApiKey.SyncGroup, 5, syncBody(groupId, first))
+  await t.request(
+    'during the rebalance [REBALANCE_IN_PROGRESS]',
+    ApiKey.SyncGroup,
+    5,
+    syncBody(groupId, first),
+  )
   await t.request(
     'during the rebalance',
     ApiKey.DescribeGroups,
@@ -281,7 +326,7 @@ async function describe(t: Session, version: number): Promise<void> {
   await request('completing', [groupId])
   await t.requestUnrecorded(ApiKey.SyncGroup, 4, syncBody(groupId, joined))
   await request('stable', [groupId])
-  await request('unknown', [`${groupId}-no`])
+  await request('unknown [v6+ GROUP_ID_NOT_FOUND]', [`${groupId}-no`])
   await request('empty id', [''])
   await request('twice', [groupId, groupId])
   await request('none', [])
@@ -315,9 +360,9 @@ async function remove(t: Session, version: number): Promise<void> {
   await t.requestUnrecorded(ApiKey.SyncGroup, 4, syncBody(groupId, joined))
   const request = (label: string, groupsNames: string[]) =>
     t.request(label, ApiKey.DeleteGroups, version, { groupsNames }, { unordered: true })
-  await request('with a member', [groupId])
+  await request('with a member [NON_EMPTY_GROUP]', [groupId])
   await t.requestUnrecorded(ApiKey.LeaveGroup, 2, { groupId, memberId: joined.memberId })
-  await request('empty and unknown', [groupId, `${groupId}-no`])
-  await request('again', [groupId])
-  await request('an empty id', [''])
+  await request('empty and unknown [GROUP_ID_NOT_FOUND]', [groupId, `${groupId}-no`])
+  await request('again [GROUP_ID_NOT_FOUND]', [groupId])
+  await request('an empty id [GROUP_ID_NOT_FOUND]', [''])
 }

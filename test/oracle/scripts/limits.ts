@@ -55,7 +55,7 @@ export const limits: Script = {
       assignments: null,
     }))
     await t.request(
-      'too many',
+      'too many [POLICY_VIOLATION]',
       ApiKey.CreatePartitions,
       3,
       { topics, timeoutMs: 10_000, validateOnly: true },
@@ -67,10 +67,12 @@ export const limits: Script = {
 async function recordSizes(t: Session): Promise<void> {
   await createTopic(t, 'small', 1, { 'max.decompressed.message.bytes': '100' })
   for (const compression of [CompressionType.NONE, CompressionType.GZIP]) {
-    for (const size of [80, 93, 94, 9000]) {
+    // A value of 91 bytes makes a record of 100. The limit applies only to compressed batches.
+    for (const size of [80, 91, 92, 9000]) {
       const records = batchOf(['x'.repeat(80), 'x'.repeat(size)], { compression })
       const topicData = [{ name: 'small', partitionData: [{ index: 0, records }] }]
-      await t.request(`${size} bytes, codec ${compression}`, ApiKey.Produce, 12, {
+      const expected = compression === CompressionType.GZIP && size > 91 ? 'INVALID_RECORD' : 'NONE'
+      await t.request(`${size} bytes, codec ${compression} [${expected}]`, ApiKey.Produce, 12, {
         acks: -1,
         timeoutMs: 10_000,
         topicData,
@@ -100,9 +102,9 @@ async function fullGroup(t: Session): Promise<void> {
   const [a, b] = [member('a', 'one'), member('b', 'two')]
   await a.join('joins')
   await b.join('joins')
-  await member('c', 'three').join('exceeds the group size')
+  await member('c', 'three').join('exceeds the group size [GROUP_MAX_SIZE_REACHED]')
   await b.leave('pauses', LEAVE_STATIC)
-  await member('b2', 'two').join('replaces a static member')
+  await member('b2', 'two').join('replaces a static member [NONE]')
   await a.heartbeat('requests the default assignor', { serverAssignor: 'uniform' })
   await a.heartbeat('requests another assignor', { serverAssignor: 'range' })
   await describeConsumers(t, 'full', 'full')

@@ -55,7 +55,7 @@ async function listOffsetsOf(t: Session, version: number): Promise<void> {
     await request(`timestamp + ${delta}`, BigInt(RECORD_TIMESTAMP_MS + delta))
   }
   await request('the largest int64 timestamp', 2n ** 63n - 1n)
-  await request('the smallest int64 timestamp', -(2n ** 63n))
+  await request('the smallest int64 timestamp [UNSUPPORTED_VERSION]', -(2n ** 63n))
   for (const replicaId of [-2, 0, 5]) {
     for (const timestamp of [-1n, -2n, BigInt(RECORD_TIMESTAMP_MS)]) {
       await t.request(`replica ${replicaId} at ${timestamp}`, ApiKey.ListOffsets, version, {
@@ -64,15 +64,15 @@ async function listOffsetsOf(t: Session, version: number): Promise<void> {
       })
     }
   }
-  await request('an unknown partition', -1n, 9)
-  await request('an unknown topic', -1n, 0, `${name}-no`)
+  await request('an unknown partition [UNKNOWN_TOPIC_OR_PARTITION]', -1n, 9)
+  await request('an unknown topic [UNKNOWN_TOPIC_OR_PARTITION]', -1n, 0, `${name}-no`)
   if (version >= 2) {
-    await t.request('read committed', ApiKey.ListOffsets, version, {
+    await t.request('read committed, without transactions', ApiKey.ListOffsets, version, {
       replicaId: -1,
       isolationLevel: 1,
       topics: [{ name, partitions: [{ partitionIndex: 0, timestamp: -1n }] }],
     })
-    await t.request('an invalid isolation level', ApiKey.ListOffsets, version, {
+    await t.request('an invalid isolation level [ANY_ERROR]', ApiKey.ListOffsets, version, {
       replicaId: -1,
       isolationLevel: 2,
       topics: [
@@ -83,10 +83,12 @@ async function listOffsetsOf(t: Session, version: number): Promise<void> {
   }
   if (version >= 4) {
     await request('the current epoch', -1n, 0, name, { currentLeaderEpoch: 0 })
-    await request('a future epoch', -1n, 0, name, { currentLeaderEpoch: 3 })
-    await request('a negative epoch', -1n, 0, name, { currentLeaderEpoch: -7 })
+    await request('a future epoch [UNKNOWN_LEADER_EPOCH]', -1n, 0, name, { currentLeaderEpoch: 3 })
+    await request('a negative epoch [FENCED_LEADER_EPOCH]', -1n, 0, name, {
+      currentLeaderEpoch: -7,
+    })
   }
-  await t.request('a duplicate entry', ApiKey.ListOffsets, version, {
+  await t.request('a duplicate entry [INVALID_REQUEST]', ApiKey.ListOffsets, version, {
     replicaId: -1,
     topics: [
       {
@@ -113,11 +115,11 @@ async function epochs(t: Session, version: number): Promise<void> {
     })
   for (const epoch of [0, 1, 5, -1]) await request(`epoch ${epoch}`, epoch)
   await request('an empty log', 0, { partition: 1 })
-  await request('an unknown partition', 0, { partition: 9 })
-  await request('an unknown topic', 0, {}, `${name}-no`)
+  await request('an unknown partition [UNKNOWN_TOPIC_OR_PARTITION]', 0, { partition: 9 })
+  await request('an unknown topic [UNKNOWN_TOPIC_OR_PARTITION]', 0, {}, `${name}-no`)
   await request('the right current epoch', 0, { currentLeaderEpoch: 0 })
-  await request('a future current epoch', 0, { currentLeaderEpoch: 4 })
-  await request('a negative current epoch', 0, { currentLeaderEpoch: -7 })
+  await request('a future current epoch [UNKNOWN_LEADER_EPOCH]', 0, { currentLeaderEpoch: 4 })
+  await request('a negative current epoch [FENCED_LEADER_EPOCH]', 0, { currentLeaderEpoch: -7 })
   await request('a negative epoch', -7)
 }
 
@@ -134,14 +136,14 @@ async function deleteRecords(t: Session, version: number): Promise<void> {
   await request('up to 2', 2)
   await request('again', 2)
   await request('a lower offset', 1)
-  await request('past the end', 9)
-  await request('negative', -5)
-  await request('very large', Number.MAX_SAFE_INTEGER)
-  await request('an unknown partition', 1, name, 7)
-  await request('an unknown topic', 1, `${name}-no`)
+  await request('past the end [OFFSET_OUT_OF_RANGE]', 9)
+  await request('negative [OFFSET_OUT_OF_RANGE]', -5)
+  await request('very large [OFFSET_OUT_OF_RANGE]', Number.MAX_SAFE_INTEGER)
+  await request('an unknown partition [UNKNOWN_TOPIC_OR_PARTITION]', 1, name, 7)
+  await request('an unknown topic [UNKNOWN_TOPIC_OR_PARTITION]', 1, `${name}-no`)
   const fetch = (label: string, fetchOffset: number) =>
     t.request(label, ApiKey.Fetch, 12, fetchBody(12, { topic: name }, [{ fetchOffset }]))
-  await fetch('already deleted', 0)
+  await fetch('already deleted [OFFSET_OUT_OF_RANGE]', 0)
   await fetch('remaining records', 2)
   await t.request('the earliest', ApiKey.ListOffsets, 7, {
     replicaId: -1,

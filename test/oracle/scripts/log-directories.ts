@@ -36,26 +36,38 @@ async function alter(t: Session, version: number): Promise<void> {
   await awaitMove(t, name, 0, other)
   await request('back to the first directory', [to(home)])
   await awaitMove(t, name, 0, home)
-  await request('to an unknown directory', [to('/none')])
-  await request('to an empty path', [to('')])
-  await request('to a path with a trailing slash', [to(`${other}/`)])
-  await request('an unknown partition', [to(other, [2])])
-  await request('an unknown topic', [to(other, [0], `${name}-none`)])
-  await request('an unknown topic to an unknown directory', [to('/none', [0], `${name}-none`)])
-  await request('a topic with no name', [to(other, [0], '')])
-  await request('a negative partition', [to(other, [-1])])
-  await request('valid and invalid entries', [to(home, [0, 1, 2]), to('/none', [3])])
+  await request('to an unknown directory [LOG_DIR_NOT_FOUND]', [to('/none')])
+  await request('to an empty path [LOG_DIR_NOT_FOUND]', [to('')])
+  await request('to a path with a trailing slash [LOG_DIR_NOT_FOUND]', [to(`${other}/`)])
+  await request('an unknown partition [UNKNOWN_TOPIC_OR_PARTITION]', [to(other, [2])])
+  await request('an unknown topic [UNKNOWN_TOPIC_OR_PARTITION]', [to(other, [0], `${name}-none`)])
+  await request('an unknown topic to an unknown directory [LOG_DIR_NOT_FOUND]', [
+    to('/none', [0], `${name}-none`),
+  ])
+  await request('a topic with no name [UNKNOWN_TOPIC_OR_PARTITION]', [to(other, [0], '')])
+  await request('a negative partition [UNKNOWN_TOPIC_OR_PARTITION]', [to(other, [-1])])
+  await request('valid and invalid entries [UNKNOWN_TOPIC_OR_PARTITION and LOG_DIR_NOT_FOUND]', [
+    to(home, [0, 1, 2]),
+    to('/none', [3]),
+  ])
   await awaitMove(t, name, 1, home)
   await request('one partition to two directories', [to('/none'), to(home)])
-  await request('one partition to two directories, the bad one last', [to(home), to('/none')])
+  await request('one partition to two directories, the bad one last [LOG_DIR_NOT_FOUND]', [
+    to(home),
+    to('/none'),
+  ])
   await request('one partition twice', [to(home, [0, 0])])
   await request('a directory without topics', [{ path: home, topics: [] }])
   await request('a topic without partitions', [to(home, [])])
   await request('an empty request', [])
   const long = 'n'.repeat(220 - `${version}`.length) + version
   await createTopic(t, long)
-  await request('a topic name too long for the future directory', [to(other, [0], long)])
-  await request('the long name to an unknown directory', [to('/none', [0], long)])
+  await request('a topic name too long for the future directory [INVALID_TOPIC_EXCEPTION]', [
+    to(other, [0], long),
+  ])
+  await request('the long name to an unknown directory [INVALID_TOPIC_EXCEPTION]', [
+    to('/none', [0], long),
+  ])
 }
 
 async function pathsOf(t: Session): Promise<readonly [string, string]> {

@@ -20,8 +20,11 @@ async function describeCluster(t: Session, version: number): Promise<void> {
   await request('brokers', { includeClusterAuthorizedOperations: false })
   await request('authorized operations', { includeClusterAuthorizedOperations: true })
   if (version >= 1) {
-    await request('controllers', { includeClusterAuthorizedOperations: false, endpointType: 2 })
-    await request('an unknown endpoint type', {
+    await request('controllers [MISMATCHED_ENDPOINT_TYPE]', {
+      includeClusterAuthorizedOperations: false,
+      endpointType: 2,
+    })
+    await request('an unknown endpoint type [UNSUPPORTED_ENDPOINT_TYPE]', {
       includeClusterAuthorizedOperations: false,
       endpointType: 9,
     })
@@ -52,13 +55,13 @@ async function topicMetadata(t: Session, version: number): Promise<void> {
     await request('all topics', { topics: version === 0 ? [] : null })
   }
   for (const bad of ['', 'a b', '..', 'x'.repeat(250)]) {
-    await request(`name ${bad.slice(0, 9)}`, {
+    await request(`name ${bad.slice(0, 9)} [INVALID_TOPIC_EXCEPTION]`, {
       topics: [{ name: bad }],
       ...(version >= 4 && { allowAutoTopicCreation: true }),
     })
   }
   if (version >= 4) {
-    await request('an unknown topic without auto-creation', {
+    await request('an unknown topic without auto-creation [UNKNOWN_TOPIC_OR_PARTITION]', {
       topics: [{ name: `${name}-no` }],
     })
   }
@@ -77,19 +80,22 @@ async function topicMetadata(t: Session, version: number): Promise<void> {
   if (version < 10) return
   await request('by id', { topics: [{ topicId, name: null }] })
   await request('by id and name', { topics: [{ topicId, name }] })
-  await request('an unknown id', {
+  await request('an unknown id [INVALID_REQUEST, v12+ UNKNOWN_TOPIC_ID]', {
     topics: [{ topicId: NO_TOPIC_ID, name: null }],
     allowAutoTopicCreation: false,
   })
-  await request('neither id nor name', { topics: [{ name: null }] })
-  await request('an unknown id and a name', {
+  await request('neither id nor name [ANY_ERROR]', { topics: [{ name: null }] })
+  await request('an unknown id and a name [INVALID_REQUEST, v12+ UNKNOWN_TOPIC_ID]', {
     topics: [{ topicId: NO_TOPIC_ID, name: null }, { name }, { topicId: NO_TOPIC_ID, name: null }],
     includeTopicAuthorizedOperations: true,
   })
-  await request('authorized operations of unknown topics', {
-    topics: [{ name: 'a b' }, { name: `${name}-no` }],
-    includeTopicAuthorizedOperations: true,
-  })
+  await request(
+    'authorized operations of unknown topics [UNKNOWN_TOPIC_OR_PARTITION and INVALID_TOPIC_EXCEPTION]',
+    {
+      topics: [{ name: 'a b' }, { name: `${name}-no` }],
+      includeTopicAuthorizedOperations: true,
+    },
+  )
 }
 
 async function describeTopicPartitions(t: Session): Promise<void> {
@@ -109,11 +115,11 @@ async function describeTopicPartitions(t: Session): Promise<void> {
     topics,
     cursor: { topicName: 'described-b', partitionIndex: 9 },
   })
-  await request('a cursor before the first topic', {
+  await request('a cursor before the first topic [INVALID_REQUEST]', {
     topics,
     cursor: { topicName: 'a', partitionIndex: 0 },
   })
-  await request('a negative cursor', {
+  await request('a negative cursor [INVALID_REQUEST]', {
     topics,
     cursor: { topicName: 'described-a', partitionIndex: -1 },
   })
@@ -130,13 +136,16 @@ async function describeTopicPartitions(t: Session): Promise<void> {
     })
   }
   await request('a topic twice', { topics: [...topics, ...topics], cursor: null })
-  await request('an unknown topic', { topics: [{ name: 'described-no' }], cursor: null })
+  await request('an unknown topic [UNKNOWN_TOPIC_OR_PARTITION]', {
+    topics: [{ name: 'described-no' }],
+    cursor: null,
+  })
   await request('an unknown topic past the limit', {
     topics: [...topics, { name: 'described-no' }],
     responsePartitionLimit: 5,
     cursor: null,
   })
-  await request('a bad name', { topics: [{ name: 'a b' }], cursor: null })
+  await request('a bad name [INVALID_TOPIC_EXCEPTION]', { topics: [{ name: 'a b' }], cursor: null })
 }
 
 async function findCoordinator(t: Session, version: number): Promise<void> {
@@ -150,7 +159,11 @@ async function findCoordinator(t: Session, version: number): Promise<void> {
   await request('an empty group id', { ...keys(''), keyType: 0 })
   if (version >= 1) {
     const deviation = 'clearer-errors'
-    await request('an unknown key type', { ...keys('k'), keyType: 9 }, { deviation })
+    await request(
+      'an unknown key type [INVALID_REQUEST]',
+      { ...keys('k'), keyType: 9 },
+      { deviation },
+    )
   }
   if (version >= 4) {
     await request('two groups', { ...keys('group-a', 'group-b'), keyType: 0 })

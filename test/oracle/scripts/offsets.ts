@@ -43,30 +43,46 @@ async function commit(t: Session, version: number, topicId: string): Promise<voi
   const request = (label: string, topics: object[], more: object = {}) =>
     t.request(label, ApiKey.OffsetCommit, version, commitBody(version, groupId, topics, more))
   await request('commit', [{ ...named, partitions: [partition(0, 42n), partition(1, 7n)] }])
-  await request('a very large offset', [{ ...named, partitions: [partition(2, 2n ** 62n)] }])
+  await request('a very large offset', [{ ...named, partitions: [partition(2, 2n ** 62n + 1n)] }])
+  await t.request('a very large offset', ApiKey.OffsetFetch, 7, {
+    groupId,
+    topics: [{ name: 'committed', partitionIndexes: [2] }],
+  })
   await request('a negative offset', [{ ...named, partitions: [partition(2, -5n)] }])
-  await request('an unknown partition', [{ ...named, partitions: [partition(9, 1n)] }])
-  await request('an unknown topic', [{ ...unknown, partitions: [partition(0, 1n)] }])
+  await request('an unknown partition [UNKNOWN_TOPIC_OR_PARTITION]', [
+    { ...named, partitions: [partition(9, 1n)] },
+  ])
+  await request('an unknown topic [UNKNOWN_TOPIC_OR_PARTITION, v10+ UNKNOWN_TOPIC_ID]', [
+    { ...unknown, partitions: [partition(0, 1n)] },
+  ])
   await request('no metadata', [
     { ...named, partitions: [partition(0, 43n, { committedMetadata: null })] },
   ])
-  await request('too much metadata', [
+  await request('too much metadata [OFFSET_METADATA_TOO_LARGE]', [
     { ...named, partitions: [partition(0, 44n, { committedMetadata: 'x'.repeat(5000) })] },
   ])
   await request('an empty request', [])
-  await request('an unknown member', [{ ...named, partitions: [partition(0, 1n)] }], {
-    memberId: UNKNOWN_ID,
-    generationIdOrMemberEpoch: 1,
-  })
+  await request(
+    'an unknown member [UNKNOWN_MEMBER_ID]',
+    [{ ...named, partitions: [partition(0, 1n)] }],
+    {
+      memberId: UNKNOWN_ID,
+      generationIdOrMemberEpoch: 1,
+    },
+  )
   await request('an empty group id', [{ ...named, partitions: [partition(0, 1n)] }], {
     groupId: '',
   })
   if (version >= 7) {
-    await request('an unknown instance', [{ ...named, partitions: [partition(0, 1n)] }], {
-      groupInstanceId: UNKNOWN_ID,
-      memberId: UNKNOWN_ID,
-      generationIdOrMemberEpoch: 1,
-    })
+    await request(
+      'an unknown instance [UNKNOWN_MEMBER_ID]',
+      [{ ...named, partitions: [partition(0, 1n)] }],
+      {
+        groupInstanceId: UNKNOWN_ID,
+        memberId: UNKNOWN_ID,
+        generationIdOrMemberEpoch: 1,
+      },
+    )
   }
 }
 
@@ -83,7 +99,9 @@ async function fetch(t: Session, version: number, topicId: string): Promise<void
       { unordered: true },
     )
   await request('some', groupId, [{ ...named, partitionIndexes: [0, 1, 2, 9] }])
-  await request('an unknown topic', groupId, [{ ...unknown, partitionIndexes: [0] }])
+  await request('an unknown topic [NONE, v10+ UNKNOWN_TOPIC_ID]', groupId, [
+    { ...unknown, partitionIndexes: [0] },
+  ])
   await request('none', groupId, [])
   if (version >= 2) await request('all', groupId, null)
   await request('an unknown group', `${groupId}-no`, [{ ...named, partitionIndexes: [0] }])
@@ -143,7 +161,7 @@ async function asMember(t: Session): Promise<void> {
         ...more,
       }),
     )
-  await commitAs('before the sync', {})
+  await commitAs('before the sync [REBALANCE_IN_PROGRESS]', {})
   await t.request('member', ApiKey.SyncGroup, 3, {
     groupId,
     memberId,
@@ -151,12 +169,17 @@ async function asMember(t: Session): Promise<void> {
     assignments: [],
   })
   await commitAs('as a member', {})
-  await commitAs('with another generation', { generationIdOrMemberEpoch: generationId + 1 })
-  await commitAs('an unknown member', { memberId: UNKNOWN_ID })
-  await commitAs('as a simple consumer', { memberId: '', generationIdOrMemberEpoch: -1 })
+  await commitAs('with another generation [ILLEGAL_GENERATION]', {
+    generationIdOrMemberEpoch: generationId + 1,
+  })
+  await commitAs('an unknown member [UNKNOWN_MEMBER_ID]', { memberId: UNKNOWN_ID })
+  await commitAs('as a simple consumer [UNKNOWN_MEMBER_ID]', {
+    memberId: '',
+    generationIdOrMemberEpoch: -1,
+  })
   await t.requestUnrecorded(ApiKey.LeaveGroup, 2, { groupId, memberId })
-  await commitAs('after the member left', {})
-  await commitAs('as a simple consumer of the empty group', {
+  await commitAs('after the member left [UNKNOWN_MEMBER_ID]', {})
+  await commitAs('as a simple consumer of the empty group [NONE]', {
     memberId: '',
     generationIdOrMemberEpoch: -1,
   })
@@ -167,12 +190,14 @@ async function remove(t: Session): Promise<void> {
   const request = (label: string, group: string, topics: object[]) =>
     t.request(label, ApiKey.OffsetDelete, 0, { groupId: group, topics }, { unordered: true })
   const partitions = [{ partitionIndex: 0 }, { partitionIndex: 9 }]
-  await request('known and unknown partitions', groupId, [
+  await request('known and unknown partitions [UNKNOWN_TOPIC_OR_PARTITION]', groupId, [
     { name: 'committed', partitions },
     { name: 'committed-no', partitions },
   ])
   await request('again', groupId, [{ name: 'committed', partitions }])
-  await request('an unknown group', `${groupId}-no`, [{ name: 'committed', partitions }])
-  await request('an empty group id', '', [{ name: 'committed', partitions }])
+  await request('an unknown group [GROUP_ID_NOT_FOUND]', `${groupId}-no`, [
+    { name: 'committed', partitions },
+  ])
+  await request('an empty group id [INVALID_GROUP_ID]', '', [{ name: 'committed', partitions }])
   await request('an empty request', groupId, [])
 }

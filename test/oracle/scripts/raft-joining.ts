@@ -32,7 +32,12 @@ export const raftJoining: Script = {
 
     await replica.pause()
     await update(t, 'endpoint update', replica.epoch, 7)
-    await update(t, 'second update before the first is committed', replica.epoch, 8)
+    await update(
+      t,
+      'second update before the first is committed [REQUEST_TIMED_OUT]',
+      replica.epoch,
+      8,
+    )
     replica.follow()
     await replica.awaitCaughtUp()
     await describe(t, 'endpoint updated')
@@ -42,7 +47,12 @@ export const raftJoining: Script = {
 
     await replica.pause()
     await add(t, 'voter added without waiting for the commit', { ackWhenCommitted: false })
-    await t.request('removal before the addition is committed', ApiKey.RemoveRaftVoter, 0, KEY)
+    await t.request(
+      'removal before the addition is committed [REQUEST_TIMED_OUT]',
+      ApiKey.RemoveRaftVoter,
+      0,
+      KEY,
+    )
     replica.follow()
     await replica.awaitCaughtUp()
     await describe(t, 'voter added again')

@@ -21,12 +21,12 @@ export const raftVoters: Script = {
     await updates(t, quorum)
     await additions(t)
     await removals(t, quorum)
-    await upgrade(t, 'an unsupported level', 2, false)
+    await upgrade(t, 'an unsupported level [INVALID_UPDATE_VERSION]', 2, false)
     await upgrade(t, 'validate only', 1, true)
     await upgrade(t, 'the upgrade', 1, false)
     await upgrade(t, 'the upgrade again', 1, false)
-    await upgrade(t, 'back', 0, false, 2)
-    await upgrade(t, 'an unsafe downgrade', 0, false, 3)
+    await upgrade(t, 'back [INVALID_UPDATE_VERSION]', 0, false, 2)
+    await upgrade(t, 'an unsafe downgrade [INVALID_UPDATE_VERSION]', 0, false, 3)
     await recordFeatures(t)
     const dynamic = await describe(t)
     await updates(t, dynamic)
@@ -79,13 +79,15 @@ async function updates(t: Session, { epoch, directoryId }: Quorum): Promise<void
       kRaftVersionFeature: { minSupportedVersion: 0, maxSupportedVersion: 1 },
       ...change,
     })
-  await request('another cluster', { clusterId: 'another' })
-  await request('an old epoch', { currentLeaderEpoch: epoch - 1 })
-  await request('a future epoch', { currentLeaderEpoch: epoch + 1 })
-  await request('no directory', { voterDirectoryId: ZERO_ID })
-  await request('no voter', { voterId: -1 })
-  await request('no listener', { listeners: [] })
-  await request('another listener', { listeners: [{ name: 'OTHER', host: 'localhost', port: 9 }] })
+  await request('another cluster [INCONSISTENT_CLUSTER_ID]', { clusterId: 'another' })
+  await request('an old epoch [FENCED_LEADER_EPOCH]', { currentLeaderEpoch: epoch - 1 })
+  await request('a future epoch [UNKNOWN_LEADER_EPOCH]', { currentLeaderEpoch: epoch + 1 })
+  await request('no directory [INVALID_REQUEST]', { voterDirectoryId: ZERO_ID })
+  await request('no voter [INVALID_REQUEST]', { voterId: -1 })
+  await request('no listener [INVALID_REQUEST]', { listeners: [] })
+  await request('another listener [INVALID_REQUEST]', {
+    listeners: [{ name: 'OTHER', host: 'localhost', port: 9 }],
+  })
   for (const [min, max] of [
     [1, 0],
     [-1, 1],
@@ -93,11 +95,12 @@ async function updates(t: Session, { epoch, directoryId }: Quorum): Promise<void
     [0, 0],
   ]) {
     const kRaftVersionFeature = { minSupportedVersion: min, maxSupportedVersion: max }
-    await request(`versions ${min} to ${max}`, { voterId: 7, kRaftVersionFeature })
+    await request(`versions ${min} to ${max} [ANY_ERROR]`, { voterId: 7, kRaftVersionFeature })
   }
-  await request('an unknown node', { voterId: 7 })
+  await request('an unknown node [VOTER_NOT_FOUND]', { voterId: 7 })
   // A static quorum ignores directory ids, so this would update the leader, which makes Apache Kafka exit.
-  if (directoryId !== ZERO_ID) await request('another directory', { voterDirectoryId: DIRECTORY })
+  if (directoryId !== ZERO_ID)
+    await request('another directory [VOTER_NOT_FOUND]', { voterDirectoryId: DIRECTORY })
 }
 
 async function additions(t: Session): Promise<void> {
@@ -111,15 +114,15 @@ async function additions(t: Session): Promise<void> {
         listeners: [{ name: 'CONTROLLER', ...t.address }],
         ...change,
       })
-    await request('another cluster', { clusterId: 'another' })
-    await request('no directory', { voterDirectoryId: ZERO_ID })
-    await request('no voter', { voterId: -1 })
-    await request('no listener', { listeners: [] })
-    await request('another listener', {
+    await request('another cluster [INCONSISTENT_CLUSTER_ID]', { clusterId: 'another' })
+    await request('no directory [INVALID_REQUEST]', { voterDirectoryId: ZERO_ID })
+    await request('no voter [INVALID_REQUEST]', { voterId: -1 })
+    await request('no listener [INVALID_REQUEST]', { listeners: [] })
+    await request('another listener [INVALID_REQUEST]', {
       listeners: [{ name: 'OTHER', host: 'localhost', port: 9 }],
     })
-    await request('an existing voter', { voterId: 1 })
-    await request('a replica that has not caught up')
+    await request('an existing voter [ANY_ERROR]', { voterId: 1 })
+    await request('a replica that has not caught up [ANY_ERROR]')
   }
 }
 
@@ -131,10 +134,10 @@ async function removals(t: Session, { directoryId }: Quorum): Promise<void> {
       voterDirectoryId: DIRECTORY,
       ...change,
     })
-  await request('another cluster', { clusterId: 'another' })
-  await request('no directory', { voterDirectoryId: ZERO_ID })
-  await request('no voter', { voterId: -1 })
-  await request('an unknown node')
-  await request('another directory', { voterId: 1 })
-  await request('the only voter', { voterId: 1, voterDirectoryId: directoryId })
+  await request('another cluster [INCONSISTENT_CLUSTER_ID]', { clusterId: 'another' })
+  await request('no directory [INVALID_REQUEST]', { voterDirectoryId: ZERO_ID })
+  await request('no voter [INVALID_REQUEST]', { voterId: -1 })
+  await request('an unknown node [ANY_ERROR]')
+  await request('another directory [ANY_ERROR]', { voterId: 1 })
+  await request('the only voter [ANY_ERROR]', { voterId: 1, voterDirectoryId: directoryId })
 }

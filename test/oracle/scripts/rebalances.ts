@@ -1,5 +1,5 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { prepareGroups } from '../../support/requests/fixtures.js'
+import { createTopic, prepareGroups } from '../../support/requests/fixtures.js'
 import {
   ASSIGNMENT,
   join,
@@ -16,6 +16,7 @@ export const rebalances: Script = {
   name: 'rebalances',
   async run(t) {
     await prepareGroups(t)
+    await createTopic(t, 'a')
     for (const version of [5, 8, 9]) await staticPair(t, version)
     await changes(t)
     await pendingMember(t)
@@ -113,7 +114,7 @@ async function changes(t: Session): Promise<void> {
   const asLeader = { groupId, memberId: leader.memberId, generationId: leader.generationId }
   await request('the follower rejoins unchanged', { ...other, memberId: follower.memberId })
   await t.request('nothing new', ApiKey.Heartbeat, 4, asLeader)
-  await t.request('a subscribed topic', ApiKey.OffsetDelete, 0, {
+  await t.request('a subscribed topic [GROUP_SUBSCRIBED_TO_TOPIC]', ApiKey.OffsetDelete, 0, {
     groupId,
     topics: [{ name: 'a', partitions: [{ partitionIndex: 0 }] }],
   })
@@ -128,21 +129,26 @@ async function changes(t: Session): Promise<void> {
   await t.requestUnrecorded(ApiKey.Heartbeat, 4, asLeader, {
     until: ({ errorCode }) => errorCode === 27,
   })
-  await t.request('while the follower changes its subscription', ApiKey.Heartbeat, 4, asLeader)
+  await t.request(
+    'while the follower changes its subscription [REBALANCE_IN_PROGRESS]',
+    ApiKey.Heartbeat,
+    4,
+    asLeader,
+  )
   const rejoined = await request('the leader rejoins', { memberId: leader.memberId })
   t.record('the follower with its new subscription', await changing)
   await request('the leader once more', { memberId: leader.memberId })
-  await t.request('too early', ApiKey.OffsetCommit, 9, {
+  await t.request('too early [REBALANCE_IN_PROGRESS]', ApiKey.OffsetCommit, 9, {
     groupId,
     memberId: leader.memberId,
     generationIdOrMemberEpoch: rejoined.generationId,
-    topics: [],
+    topics: [{ name: 'a', partitions: [{ partitionIndex: 0, committedOffset: 1n }] }],
   })
   await t.request('the follower leaves', ApiKey.LeaveGroup, 1, {
     groupId,
     memberId: follower.memberId,
   })
-  await t.request('alone', ApiKey.SyncGroup, 5, syncBody(groupId, rejoined))
+  await t.request('alone [REBALANCE_IN_PROGRESS]', ApiKey.SyncGroup, 5, syncBody(groupId, rejoined))
   await t.request('the leader leaves', ApiKey.LeaveGroup, 1, { groupId, memberId: leader.memberId })
 }
 
@@ -150,14 +156,22 @@ async function pendingMember(t: Session): Promise<void> {
   const groupId = 'pending'
   const { memberId } = await t.request('an id', ApiKey.JoinGroup, 9, joinBody(groupId))
   const member = { groupId, memberId, generationId: 0 }
-  await t.request('a pending member', ApiKey.Heartbeat, 4, member)
-  await t.request('a pending member', ApiKey.SyncGroup, 3, { ...member, assignments: [] })
+  await t.request('a pending member [UNKNOWN_MEMBER_ID]', ApiKey.Heartbeat, 4, member)
+  await t.request('a pending member [UNKNOWN_MEMBER_ID]', ApiKey.SyncGroup, 3, {
+    ...member,
+    assignments: [],
+  })
   await t.request('a pending member', ApiKey.DescribeGroups, 6, { groups: [groupId] })
   await t.request('the pending member leaves', ApiKey.LeaveGroup, 5, {
     groupId,
     members: [{ memberId }],
   })
-  await t.request('too late', ApiKey.JoinGroup, 9, joinBody(groupId, { memberId }))
+  await t.request(
+    'too late [UNKNOWN_MEMBER_ID]',
+    ApiKey.JoinGroup,
+    9,
+    joinBody(groupId, { memberId }),
+  )
   await t.request('twice', ApiKey.DeleteGroups, 2, { groupsNames: [groupId, groupId] })
   await t.request(
     'a Connect member',
@@ -165,7 +179,10 @@ async function pendingMember(t: Session): Promise<void> {
     3,
     joinBody(groupId, { protocolType: 'connect' }),
   )
-  await t.request('a Connect group', ApiKey.OffsetDelete, 0, { groupId, topics: [] })
+  await t.request('a Connect group [NON_EMPTY_GROUP]', ApiKey.OffsetDelete, 0, {
+    groupId,
+    topics: [],
+  })
 }
 
 /** Protocol selection when the members prefer different protocols. */

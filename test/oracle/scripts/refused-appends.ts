@@ -120,19 +120,19 @@ class Bystanders {
     const { t, classic, consumer, producer } = this
     const { memberId, generationId } = classic
     const inGroup = { groupId: 'steady', memberId, generationId }
-    await t.request(`${stage}, a heartbeat`, ApiKey.Heartbeat, 4, inGroup)
-    await commit(t, `${stage}, a commit`, 'steady', ++this.#commits, {
+    await t.request(`${stage}, a heartbeat [NONE]`, ApiKey.Heartbeat, 4, inGroup)
+    await commit(t, `${stage}, a commit [NONE]`, 'steady', ++this.#commits, {
       memberId,
       generationIdOrMemberEpoch: generationId,
     })
-    await consumer.heartbeat(`${stage}, a heartbeat`)
-    await commit(t, `${stage}, a member's commit`, 'steady-consumers', this.#commits, {
+    await consumer.heartbeat(`${stage}, a heartbeat [NONE]`)
+    await commit(t, `${stage}, a member's commit [NONE]`, 'steady-consumers', this.#commits, {
       memberId: consumer.memberId,
       generationIdOrMemberEpoch: consumer.memberEpoch,
     })
     const added = [{ name: MANY, partitions: [++this.#partition] }]
     await t.request(
-      `${stage}, a partition is added`,
+      `${stage}, a partition is added [NONE]`,
       ApiKey.AddPartitionsToTxn,
       3,
       addBody(3, producer, added),
@@ -201,28 +201,35 @@ const bulkyJoin = (memberId: string) =>
  * @returns the member id in the oversized classic group
  */
 async function tooLarge(t: Session, bystanders: Bystanders): Promise<string> {
-  await commit(t, 'large metadata', 'bulky-offsets', 1, {}, LARGE)
+  await commit(t, 'large metadata [UNKNOWN_SERVER_ERROR]', 'bulky-offsets', 1, {}, LARGE)
   await bystanders.exercise('after a commit')
 
   const first = await t.request('large', ApiKey.JoinGroup, 7, bulkyJoin(''))
   const joined = await t.request('large, again', ApiKey.JoinGroup, 7, bulkyJoin(first.memberId))
-  await t.request('large', ApiKey.SyncGroup, 5, syncBody('bulky', joined))
+  await t.request('large [UNKNOWN_SERVER_ERROR]', ApiKey.SyncGroup, 5, syncBody('bulky', joined))
   await bystanders.exercise('after a sync')
   await t.request('large, once more', ApiKey.JoinGroup, 7, bulkyJoin(first.memberId))
 
   const subscribedTopicNames = Array.from({ length: 10 }, (_, i) => `${i}`.repeat(LARGE_BYTES / 10))
   const heartbeat = heartbeatBody('bulky-consumers', 'bulky-member', { subscribedTopicNames })
-  await t.request('large subscription', ApiKey.ConsumerGroupHeartbeat, 1, heartbeat)
+  await t.request(
+    'large subscription [UNKNOWN_SERVER_ERROR]',
+    ApiKey.ConsumerGroupHeartbeat,
+    1,
+    heartbeat,
+  )
   await bystanders.exercise('after a heartbeat')
 
   const bulky = await initProducer(t, 'bulky')
   const request = addBody(3, bulky, [{ name: MANY, partitions: ALL }])
-  await t.request('many partitions', ApiKey.AddPartitionsToTxn, 3, request, { unordered: true })
+  await t.request('many partitions [UNKNOWN_SERVER_ERROR]', ApiKey.AddPartitionsToTxn, 3, request, {
+    unordered: true,
+  })
   await bystanders.exercise('after partitions')
   await concurrentCommits(t)
   await bystanders.exercise('after concurrent commits')
   const longId = 'y'.repeat(LARGE_BYTES)
-  await t.request('a long id', ApiKey.InitProducerId, 5, initBody(longId))
+  await t.request('a long id [UNKNOWN_SERVER_ERROR]', ApiKey.InitProducerId, 5, initBody(longId))
   await bystanders.exercise('after an id')
   return first.memberId
 }
@@ -235,18 +242,19 @@ async function concurrentCommits(t: Session): Promise<void> {
     return t.connection(`concurrent ${i}`).send(ApiKey.OffsetCommit, 9, body)
   })
   for (const [i, response] of (await Promise.all(responses)).entries()) {
-    t.record(`concurrent commit ${i}`, response)
+    const expected = i % 2 ? 'UNKNOWN_SERVER_ERROR' : 'NONE'
+    t.record(`concurrent commit ${i} [${expected}]`, response)
   }
 }
 
 /** The rejected requests succeed after the limit is raised. */
 async function allowedAgain(t: Session, memberId: string): Promise<void> {
-  await commit(t, 'large metadata, allowed', 'bulky-offsets', 2, {}, LARGE)
-  const joined = await t.request('large, allowed', ApiKey.JoinGroup, 7, bulkyJoin(memberId))
-  await t.request('large, allowed', ApiKey.SyncGroup, 5, syncBody('bulky', joined))
+  await commit(t, 'large metadata, allowed [NONE]', 'bulky-offsets', 2, {}, LARGE)
+  const joined = await t.request('large, allowed [NONE]', ApiKey.JoinGroup, 7, bulkyJoin(memberId))
+  await t.request('large, allowed [NONE]', ApiKey.SyncGroup, 5, syncBody('bulky', joined))
   const bulky = await initProducer(t, 'bulky')
   const request = addBody(3, bulky, [{ name: MANY, partitions: ALL }])
-  await t.request('many partitions, allowed', ApiKey.AddPartitionsToTxn, 3, request, {
+  await t.request('many partitions, allowed [NONE]', ApiKey.AddPartitionsToTxn, 3, request, {
     unordered: true,
   })
   const end = { ...bulky, committed: false }

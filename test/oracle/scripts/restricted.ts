@@ -15,12 +15,20 @@ export const restricted: Script = {
     const topics = [{ name: 'restricted' }]
     for (const version of versionsOf(ApiKey.Metadata)) {
       const allow = version >= 4 && { allowAutoTopicCreation: true }
-      await t.request('an unknown topic', ApiKey.Metadata, version, { topics, ...allow })
+      await t.request('an unknown topic [UNKNOWN_TOPIC_OR_PARTITION]', ApiKey.Metadata, version, {
+        topics,
+        ...allow,
+      })
     }
     await createTopic(t, 'restricted', 3)
     for (const version of versionsOf(ApiKey.DeleteTopics)) {
       const names = version >= 6 ? { topics } : { topicNames: ['restricted', 'restricted-no'] }
-      await t.request('deleted', ApiKey.DeleteTopics, version, { ...names, timeoutMs: 10_000 })
+      await t.request(
+        'deleted [INVALID_REQUEST, v3+ TOPIC_DELETION_DISABLED]',
+        ApiKey.DeleteTopics,
+        version,
+        { ...names, timeoutMs: 10_000 },
+      )
     }
     await t.request('a page', ApiKey.DescribeTopicPartitions, 0, { topics, cursor: null })
   },
@@ -34,7 +42,12 @@ export const tooFewBrokers: Script = {
     const topics = [{ name: 'impossible' }]
     for (const version of versionsOf(ApiKey.Metadata)) {
       const allow = version >= 4 && { allowAutoTopicCreation: true }
-      await t.request('a topic for three brokers', ApiKey.Metadata, version, { topics, ...allow })
+      await t.request(
+        'a topic for three brokers [UNKNOWN_TOPIC_OR_PARTITION]',
+        ApiKey.Metadata,
+        version,
+        { topics, ...allow },
+      )
     }
     await create(t, 'as the broker would', -1, -1)
     await create(t, 'with one replica', -1, 1)

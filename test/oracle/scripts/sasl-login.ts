@@ -2,6 +2,7 @@ import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { clientProof, saltedPassword } from '../../../src/security/sasl/scram/formulas.js'
 import type { ScramMechanismName } from '../../../src/security/sasl/scram/mechanism.js'
 import { parseServerFirst } from '../../../src/security/sasl/scram/messages.js'
+import { parseLabel } from '../../support/requests/expected-errors.js'
 import type { Session } from '../../support/requests/session.js'
 import { frame, type RequestOutcome } from '../../support/wire-client.js'
 import type { Script } from '../support/script.js'
@@ -19,8 +20,10 @@ const PASSWORD = 'alice-secret'
 /** A longer session lifetime comes from a token's expiry, and so depends on the current time. */
 const LONG_MS = 600_000
 
-/** One client connection, whose responses are recorded under its name. */
+/** One client connection, which collects its responses. */
 class SaslConnection {
+  readonly outcomes: RequestOutcome[] = []
+
   constructor(
     private readonly t: Session,
     private readonly name: string,
@@ -58,12 +61,12 @@ class SaslConnection {
 
   #record(response: RequestOutcome): Buffer {
     if (response.kind !== 'response') {
-      this.t.record(this.name, response)
+      this.outcomes.push(response)
       return Buffer.alloc(0)
     }
     const { authBytes, sessionLifetimeMs, apiKeys, ...body } = response.body
     const isLong = Number(sessionLifetimeMs) > LONG_MS
-    this.t.record(this.name, {
+    this.outcomes.push({
       ...response,
       body: {
         ...body,
@@ -87,8 +90,8 @@ const maskRandomParts = (token: string): string =>
 type Scenario = (client: SaslConnection) => Promise<unknown>
 
 const requestOrder: Readonly<Record<string, Scenario>> = {
-  'a request before authentication': (client) => client.listGroups(),
-  'a token before the handshake': (client) => client.token(ALICE),
+  'a request before authentication [CLOSED]': (client) => client.listGroups(),
+  'a token before the handshake [CLOSED]': (client) => client.token(ALICE),
   'successful authentication': async (client) => {
     await client.apiVersions()
     await client.handshake('PLAIN')
@@ -98,7 +101,7 @@ const requestOrder: Readonly<Record<string, Scenario>> = {
     await client.handshake('PLAIN')
     await client.listGroups()
   },
-  'ApiVersions twice': async (client) => {
+  'ApiVersions twice [CLOSED]': async (client) => {
     await client.apiVersions()
     await client.apiVersions()
   },
@@ -106,35 +109,35 @@ const requestOrder: Readonly<Record<string, Scenario>> = {
     await client.apiVersions('-')
     await client.apiVersions()
   },
-  'ApiVersions after the handshake': async (client) => {
+  'ApiVersions after the handshake [ILLEGAL_SASL_STATE]': async (client) => {
     await client.handshake('PLAIN')
     await client.apiVersions()
   },
-  'a request after ApiVersions': async (client) => {
+  'a request after ApiVersions [CLOSED]': async (client) => {
     await client.apiVersions()
     await client.listGroups()
   },
-  'a request after the handshake': async (client) => {
+  'a request after the handshake [ILLEGAL_SASL_STATE]': async (client) => {
     await client.handshake('PLAIN')
     await client.listGroups()
   },
-  'two handshakes': async (client) => {
+  'two handshakes [ILLEGAL_SASL_STATE]': async (client) => {
     await client.handshake('PLAIN')
     await client.handshake('PLAIN')
   },
-  'an unsupported mechanism': (client) => client.handshake('GSSAPI'),
-  'a lowercase mechanism': (client) => client.handshake('plain', 0),
+  'an unsupported mechanism [UNSUPPORTED_SASL_MECHANISM]': (client) => client.handshake('GSSAPI'),
+  'a lowercase mechanism [UNSUPPORTED_SASL_MECHANISM]': (client) => client.handshake('plain', 0),
   'a raw token': async (client) => {
     await client.handshake('PLAIN', 0)
     await client.raw(ALICE)
     await client.listGroups()
   },
-  'a wrong raw token': async (client) => {
+  'a wrong raw token [CLOSED]': async (client) => {
     await client.handshake('PLAIN', 0)
     await client.raw('\0alice\0wrong')
   },
-  'a raw token first': (client) => client.raw(ALICE),
-  'an empty frame first': (client) => client.raw(''),
+  'a raw token first [CLOSED]': (client) => client.raw(ALICE),
+  'an empty frame first [CLOSED]': (client) => client.raw(''),
   'an old SaslAuthenticate': async (client) => {
     await client.handshake('PLAIN')
     await client.token(ALICE, 0)
@@ -149,18 +152,24 @@ const login =
   }
 
 const plainScenarios: Readonly<Record<string, Scenario>> = {
-  'a wrong password': login('PLAIN', '\0alice\0wrong'),
-  'an unknown user': login('PLAIN', '\0carol\0wrong'),
-  'no user': login('PLAIN', '\0\0secret'),
-  'no password': login('PLAIN', '\0alice\0'),
-  'two parts': login('PLAIN', 'alice\0alice-secret'),
-  'four parts': login('PLAIN', `${ALICE}\0`),
-  'six parts': login('PLAIN', '\0a\0b\0c\0d\0e'),
-  'an empty token': login('PLAIN', ''),
-  'invalid UTF-8': login('PLAIN', Buffer.from([0, 0xff, 0xfe, 0, 0x61])),
-  "the user's own authorization id": login('PLAIN', `alice${ALICE}`),
-  'for another user': login('PLAIN', `bob${ALICE}`),
-  'for another user, with a wrong password': login('PLAIN', 'bob\0alice\0wrong'),
+  'a wrong password [SASL_AUTHENTICATION_FAILED]': login('PLAIN', '\0alice\0wrong'),
+  'an unknown user [SASL_AUTHENTICATION_FAILED]': login('PLAIN', '\0carol\0wrong'),
+  'no user [SASL_AUTHENTICATION_FAILED]': login('PLAIN', '\0\0secret'),
+  'no password [SASL_AUTHENTICATION_FAILED]': login('PLAIN', '\0alice\0'),
+  'two parts [SASL_AUTHENTICATION_FAILED]': login('PLAIN', 'alice\0alice-secret'),
+  'four parts [SASL_AUTHENTICATION_FAILED]': login('PLAIN', `${ALICE}\0`),
+  'six parts [SASL_AUTHENTICATION_FAILED]': login('PLAIN', '\0a\0b\0c\0d\0e'),
+  'an empty token [SASL_AUTHENTICATION_FAILED]': login('PLAIN', ''),
+  'invalid UTF-8 [SASL_AUTHENTICATION_FAILED]': login(
+    'PLAIN',
+    Buffer.from([0, 0xff, 0xfe, 0, 0x61]),
+  ),
+  "the user's own authorization id [NONE]": login('PLAIN', `alice${ALICE}`),
+  'for another user [SASL_AUTHENTICATION_FAILED]': login('PLAIN', `bob${ALICE}`),
+  'for another user, with a wrong password [SASL_AUTHENTICATION_FAILED]': login(
+    'PLAIN',
+    'bob\0alice\0wrong',
+  ),
 }
 
 /** Overrides for the client-final message of a SCRAM exchange. */
@@ -195,32 +204,42 @@ const scram =
   }
 
 const scramScenarios: Readonly<Record<string, Scenario>> = {
-  'SHA-256': scram('n,,n=alice,r=abc', {}),
-  'SHA-512': scram('n,,n=alice,r=abc', {}, 'SCRAM-SHA-512'),
-  'a wrong password': scram('n,,n=alice,r=abc', { password: 'wrong' }),
-  'an unknown user': scram('n,,n=carol,r=abc'),
-  'no user': scram('n,,n=,r=abc'),
-  'a malformed first message': scram('hello'),
-  'an empty token': scram(''),
-  'a channel binding': scram('p=tls-unique,,n=alice,r=abc'),
-  'a possible channel binding': scram('y,,n=alice,r=abc'),
+  'SHA-256 [NONE]': scram('n,,n=alice,r=abc', {}),
+  'SHA-512 [NONE]': scram('n,,n=alice,r=abc', {}, 'SCRAM-SHA-512'),
+  'a wrong password [SASL_AUTHENTICATION_FAILED]': scram('n,,n=alice,r=abc', { password: 'wrong' }),
+  'an unknown user [SASL_AUTHENTICATION_FAILED]': scram('n,,n=carol,r=abc'),
+  'no user [SASL_AUTHENTICATION_FAILED]': scram('n,,n=,r=abc'),
+  'a malformed first message [SASL_AUTHENTICATION_FAILED]': scram('hello'),
+  'an empty token [SASL_AUTHENTICATION_FAILED]': scram(''),
+  'a channel binding [SASL_AUTHENTICATION_FAILED]': scram('p=tls-unique,,n=alice,r=abc'),
+  'a possible channel binding [SASL_AUTHENTICATION_FAILED]': scram('y,,n=alice,r=abc'),
   'another binding in the final message': scram('n,,n=alice,r=abc', { binding: 'y,,' }),
   "the user's own authorization id": scram('n,a=alice,n=alice,r=abc', {}),
-  'for another user': scram('n,a=bob,n=alice,r=abc'),
-  "another exchange's nonce": scram('n,,n=alice,r=abc', { nonce: () => 'abcdef' }),
-  'a longer nonce': scram('n,,n=alice,r=abc', { nonce: (nonce) => `x${nonce}` }),
+  'for another user [SASL_AUTHENTICATION_FAILED]': scram('n,a=bob,n=alice,r=abc'),
+  "another exchange's nonce [SASL_AUTHENTICATION_FAILED]": scram('n,,n=alice,r=abc', {
+    nonce: () => 'abcdef',
+  }),
+  'a longer nonce [SASL_AUTHENTICATION_FAILED]': scram('n,,n=alice,r=abc', {
+    nonce: (nonce) => `x${nonce}`,
+  }),
   'an extension': scram('n,,n=alice,r=abc,foo=bar', {}),
   'an extension in the final message': scram('n,,n=alice,r=abc', {
     change: (message) => message.replace(',p=', ',foo=bar,p='),
   }),
-  'a reserved attribute, signed': scram('n,,m=x,n=alice,r=abc', {}),
+  'a reserved attribute, signed [SASL_AUTHENTICATION_FAILED]': scram('n,,m=x,n=alice,r=abc', {}),
   'a reserved attribute, not signed': scram('n,,m=x,n=alice,r=abc', { bare: 'n=alice,r=abc' }),
-  'a name that is not ASCII': scram('n,,n=\u00e4lice,r=abc'),
-  'a name that is not escaped': scram('n,,n=al=ice,r=abc'),
-  'an unknown delegation token': scram('n,,n=alice,r=abc,tokenauth=true'),
+  'a name that is not ASCII [SASL_AUTHENTICATION_FAILED]': scram('n,,n=\u00e4lice,r=abc'),
+  'a name that is not escaped [SASL_AUTHENTICATION_FAILED]': scram('n,,n=al=ice,r=abc'),
+  'an unknown delegation token [SASL_AUTHENTICATION_FAILED]': scram(
+    'n,,n=alice,r=abc,tokenauth=true',
+  ),
   'no delegation token': scram('n,,n=alice,r=abc,tokenauth=false', {}),
-  'a malformed final message': scram('n,,n=alice,r=abc', { change: () => 'hello' }),
-  'a short proof': scram('n,,n=alice,r=abc', { change: (m) => m.replace(/p=.*/, 'p=YWJj') }),
+  'a malformed final message [SASL_AUTHENTICATION_FAILED]': scram('n,,n=alice,r=abc', {
+    change: () => 'hello',
+  }),
+  'a short proof [CLOSED]': scram('n,,n=alice,r=abc', {
+    change: (m) => m.replace(/p=.*/, 'p=YWJj'),
+  }),
 }
 
 const encodeJson = (value: unknown): string =>
@@ -245,33 +264,41 @@ const oauth =
 const expired = unsigned({ iat: nowSeconds - 20, exp: nowSeconds - 10 })
 
 const oauthScenarios: Readonly<Record<string, Scenario>> = {
-  'a good token': oauth(bearer(unsigned())),
+  'a good token [NONE]': oauth(bearer(unsigned())),
   extensions: oauth(bearer(unsigned(), '', 'traceId=123\x01foo=b r\x01')),
   "the user's own authorization id": oauth(bearer(unsigned(), 'a=alice')),
-  'for another user': oauth(bearer(unsigned(), 'a=bob')),
-  'an expired token': oauth(bearer(expired)),
+  'for another user [SASL_AUTHENTICATION_FAILED]': oauth(bearer(unsigned(), 'a=bob')),
+  'an expired token [SASL_AUTHENTICATION_FAILED]': oauth(bearer(expired)),
   'another token after an expired one': oauth(bearer(expired), bearer(unsigned())),
-  'no token after an expired one': oauth(bearer(expired), 'hello'),
-  'a missing scope': oauth(bearer(unsigned({ scope: 'other' }))),
+  'no token after an expired one [SASL_AUTHENTICATION_FAILED]': oauth(bearer(expired), 'hello'),
+  'a missing scope [SASL_AUTHENTICATION_FAILED]': oauth(bearer(unsigned({ scope: 'other' }))),
   'one scope as a string': oauth(bearer(unsigned({ scope: 'kafka' }))),
-  'two scopes as a string': oauth(bearer(unsigned({ scope: 'kafka more' }))),
-  'a scope that is a number': oauth(bearer(unsigned({ scope: 1 }))),
-  'a token issued in the future': oauth(bearer(unsigned({ iat: nowSeconds + 600 }))),
-  'no subject': oauth(bearer(unsigned({ sub: undefined }))),
-  'a numeric subject': oauth(bearer(unsigned({ sub: 5 }))),
-  'a blank subject': oauth(bearer(unsigned({ sub: ' ' }))),
+  'two scopes as a string [SASL_AUTHENTICATION_FAILED]': oauth(
+    bearer(unsigned({ scope: 'kafka more' })),
+  ),
+  'a scope that is a number [SASL_AUTHENTICATION_FAILED]': oauth(bearer(unsigned({ scope: 1 }))),
+  'a token issued in the future [SASL_AUTHENTICATION_FAILED]': oauth(
+    bearer(unsigned({ iat: nowSeconds + 600 })),
+  ),
+  'no subject [SASL_AUTHENTICATION_FAILED]': oauth(bearer(unsigned({ sub: undefined }))),
+  'a numeric subject [SASL_AUTHENTICATION_FAILED]': oauth(bearer(unsigned({ sub: 5 }))),
+  'a blank subject [SASL_AUTHENTICATION_FAILED]': oauth(bearer(unsigned({ sub: ' ' }))),
   'a boolean subject': oauth(bearer(unsigned({ sub: true }))),
-  'no expiration': oauth(bearer(unsigned({ exp: undefined }))),
-  'an expiration as a string': oauth(bearer(unsigned({ exp: String(nowSeconds + 600) }))),
-  'a signed token': oauth(bearer(`${unsigned({}, { alg: 'HS256' })}abc`)),
-  'a malformed JWT': oauth(bearer('abc')),
-  'no algorithm': oauth(bearer(unsigned({}, {}))),
-  'invalid JSON': oauth(bearer('YWJj.YWJj.')),
-  'another scheme': oauth(bearer(unsigned()).replace('Bearer', 'Basic')),
-  'no authorization': oauth('n,,\x01foo=bar\x01\x01'),
-  'two authorizations': oauth(bearer(unsigned(), '', 'auth=x\x01')),
-  'a malformed message': oauth('hello'),
-  'an error acknowledgement without an error': oauth('\x01'),
+  'no expiration [SASL_AUTHENTICATION_FAILED]': oauth(bearer(unsigned({ exp: undefined }))),
+  'an expiration as a string [SASL_AUTHENTICATION_FAILED]': oauth(
+    bearer(unsigned({ exp: String(nowSeconds + 600) })),
+  ),
+  'a signed token [SASL_AUTHENTICATION_FAILED]': oauth(
+    bearer(`${unsigned({}, { alg: 'HS256' })}abc`),
+  ),
+  'a malformed JWT [SASL_AUTHENTICATION_FAILED]': oauth(bearer('abc')),
+  'no algorithm [CLOSED]': oauth(bearer(unsigned({}, {}))),
+  'invalid JSON [SASL_AUTHENTICATION_FAILED]': oauth(bearer('YWJj.YWJj.')),
+  'another scheme [CLOSED]': oauth(bearer(unsigned()).replace('Bearer', 'Basic')),
+  'no authorization [SASL_AUTHENTICATION_FAILED]': oauth('n,,\x01foo=bar\x01\x01'),
+  'two authorizations [SASL_AUTHENTICATION_FAILED]': oauth(bearer(unsigned(), '', 'auth=x\x01')),
+  'a malformed message [SASL_AUTHENTICATION_FAILED]': oauth('hello'),
+  'an error acknowledgement without an error [SASL_AUTHENTICATION_FAILED]': oauth('\x01'),
 }
 
 const reauthenticate =
@@ -290,11 +317,11 @@ const reauthentications: Readonly<Record<string, Scenario>> = {
     await client.handshake('PLAIN')
     await client.listGroups()
   },
-  'another user': reauthenticate('PLAIN', '\0bob\0bob-secret'),
-  'a wrong password': reauthenticate('PLAIN', '\0alice\0wrong'),
-  'another mechanism': reauthenticate('SCRAM-SHA-256', 'n,,n=alice,r=abc'),
-  'an unsupported mechanism': reauthenticate('GSSAPI', ''),
-  'a request before the token': async (client) => {
+  'another user [CLOSED]': reauthenticate('PLAIN', '\0bob\0bob-secret'),
+  'a wrong password [CLOSED]': reauthenticate('PLAIN', '\0alice\0wrong'),
+  'another mechanism [CLOSED]': reauthenticate('SCRAM-SHA-256', 'n,,n=alice,r=abc'),
+  'an unsupported mechanism [CLOSED]': reauthenticate('GSSAPI', ''),
+  'a request before the token [ILLEGAL_SASL_STATE]': async (client) => {
     await login('PLAIN', ALICE)(client)
     await client.handshake('PLAIN')
     await client.listGroups()
@@ -308,13 +335,20 @@ const reauthentications: Readonly<Record<string, Scenario>> = {
   },
 }
 
+/** Records each response under its scenario's name. An expected error applies to the last one. */
 async function runScenarios(
   t: Session,
   category: string,
   scenarios: Readonly<Record<string, Scenario>>,
 ): Promise<void> {
-  for (const [name, scenario] of Object.entries(scenarios))
-    await scenario(new SaslConnection(t, `${category}: ${name}`))
+  for (const [name, scenario] of Object.entries(scenarios)) {
+    const title = `${category}: ${name}`
+    const { label } = parseLabel(title)
+    const client = new SaslConnection(t, label)
+    await scenario(client)
+    for (const outcome of client.outcomes.slice(0, -1)) t.record(label, outcome)
+    t.record(title, client.outcomes.at(-1)!)
+  }
 }
 
 /** Creates SCRAM credentials for alice. */

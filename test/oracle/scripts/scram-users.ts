@@ -22,7 +22,7 @@ export const scramUsers: Script = {
   async run(t) {
     await describe(t, 'no users exist', null)
     await describe(t, 'no users requested', [])
-    await describe(t, 'an unknown user', ['alice'])
+    await describe(t, 'an unknown user [RESOURCE_NOT_FOUND]', ['alice'])
     await alter(t, 'nothing', {})
     await invalidUpsertions(t)
     await alter(t, 'three users', {
@@ -36,8 +36,13 @@ export const scramUsers: Script = {
     await awaitCredential(t, 'bob', 8192)
     await describe(t, 'all', null, true)
     await describe(t, 'an empty list', [], true)
-    await describe(t, 'known and unknown users', ['bob', 'dave', 'alice'], true)
-    await describe(t, 'a duplicate name', ['alice', 'bob', 'alice'])
+    await describe(
+      t,
+      'known and unknown users [RESOURCE_NOT_FOUND]',
+      ['bob', 'dave', 'alice'],
+      true,
+    )
+    await describe(t, 'a duplicate name [DUPLICATE_RESOURCE]', ['alice', 'bob', 'alice'])
     await removals(t)
     await awaitCredential(t, 'bob', 5000)
     await describe(t, 'remaining users', null, true)
@@ -46,41 +51,56 @@ export const scramUsers: Script = {
 
 async function invalidUpsertions(t: Session): Promise<void> {
   const bad: readonly [string, object][] = [
-    ['too few iterations', upsertion('alice', { iterations: 4095 })],
-    ['too many iterations', upsertion('alice', { iterations: 16_385 })],
-    ['no name', upsertion('')],
-    ['no name, no such mechanism', upsertion('', { mechanism: 9 })],
-    ['the unknown mechanism', upsertion('alice', { mechanism: 0 })],
-    ['no such mechanism', upsertion('alice', { mechanism: 3, iterations: 1 })],
-    ['no salted password', upsertion('alice', { saltedPassword: Buffer.alloc(0) })],
+    ['too few iterations [UNACCEPTABLE_CREDENTIAL]', upsertion('alice', { iterations: 4095 })],
+    ['too many iterations [UNACCEPTABLE_CREDENTIAL]', upsertion('alice', { iterations: 16_385 })],
+    ['no name [UNACCEPTABLE_CREDENTIAL]', upsertion('')],
+    ['no name, no such mechanism [UNACCEPTABLE_CREDENTIAL]', upsertion('', { mechanism: 9 })],
+    ['the unknown mechanism [UNSUPPORTED_SASL_MECHANISM]', upsertion('alice', { mechanism: 0 })],
+    [
+      'no such mechanism [UNSUPPORTED_SASL_MECHANISM]',
+      upsertion('alice', { mechanism: 3, iterations: 1 }),
+    ],
+    ['no salted password [ANY_ERROR]', upsertion('alice', { saltedPassword: Buffer.alloc(0) })],
   ]
   for (const [label, each] of bad) await alter(t, label, { upsertions: [each] })
-  await alter(t, 'one valid and two invalid updates', {
+  await alter(t, 'one valid and two invalid updates [UNACCEPTABLE_CREDENTIAL]', {
     upsertions: [upsertion('zoe'), upsertion('yann', { iterations: 1 }), upsertion('')],
   })
-  await alter(t, 'one user twice', { upsertions: [upsertion('xavi'), upsertion('xavi')] })
-  await alter(t, 'one user three times', {
+  await alter(t, 'one user twice [DUPLICATE_RESOURCE]', {
+    upsertions: [upsertion('xavi'), upsertion('xavi')],
+  })
+  await alter(t, 'one user three times [DUPLICATE_RESOURCE]', {
     upsertions: [upsertion('xavi'), upsertion('xavi', { mechanism: SHA_512 }), upsertion('xavi')],
   })
-  await alter(t, 'bad first, then good', {
+  await alter(t, 'bad first, then good [UNACCEPTABLE_CREDENTIAL]', {
     upsertions: [upsertion('xavi', { iterations: 1 }), upsertion('xavi')],
   })
 }
 
 async function removals(t: Session): Promise<void> {
-  await alter(t, 'delete an unknown user', { deletions: [deletion('dave')] })
-  await alter(t, 'delete another mechanism', { deletions: [deletion('bob', SHA_512)] })
-  await alter(t, 'delete an empty name', { deletions: [deletion('')] })
-  await alter(t, 'delete an unknown mechanism', { deletions: [deletion('bob', 7)] })
-  await alter(t, 'a duplicate name', { deletions: [deletion('bob'), deletion('bob')] })
-  await alter(t, 'delete and upsert one user', {
+  await alter(t, 'delete an unknown user [RESOURCE_NOT_FOUND]', { deletions: [deletion('dave')] })
+  await alter(t, 'delete another mechanism [RESOURCE_NOT_FOUND]', {
+    deletions: [deletion('bob', SHA_512)],
+  })
+  await alter(t, 'delete an empty name [UNACCEPTABLE_CREDENTIAL]', { deletions: [deletion('')] })
+  await alter(t, 'delete an unknown mechanism [UNSUPPORTED_SASL_MECHANISM]', {
+    deletions: [deletion('bob', 7)],
+  })
+  await alter(t, 'a duplicate name [DUPLICATE_RESOURCE]', {
+    deletions: [deletion('bob'), deletion('bob')],
+  })
+  await alter(t, 'delete and upsert one user [DUPLICATE_RESOURCE]', {
     deletions: [deletion('bob')],
     upsertions: [upsertion('bob')],
   })
-  await alter(t, 'deletions, upsertions and invalid entries', {
-    deletions: [deletion('zoe'), deletion('carol'), deletion('dave')],
-    upsertions: [upsertion('erin'), upsertion('bob', { iterations: 5000 }), upsertion('')],
-  })
+  await alter(
+    t,
+    'deletions, upsertions and invalid entries [RESOURCE_NOT_FOUND and UNACCEPTABLE_CREDENTIAL]',
+    {
+      deletions: [deletion('zoe'), deletion('carol'), deletion('dave')],
+      upsertions: [upsertion('erin'), upsertion('bob', { iterations: 5000 }), upsertion('')],
+    },
+  )
 }
 
 function alter(t: Session, label: string, changes: object) {

@@ -66,28 +66,38 @@ async function eachVersion(t: Session, version: number): Promise<void> {
   await a.fetch('all', [{ topicId }])
   await a.acknowledge('an empty request', [])
   await a.acknowledge('a partition without acknowledgements', part())
-  await a.acknowledge('an unknown topic', [{ topicId: NO_TOPIC_ID, acks: [[0, 0, ACCEPT]] }])
-  await a.acknowledge('an unknown partition', [{ topicId, partition: 5, acks: [[0, 0, ACCEPT]] }])
+  await a.acknowledge('an unknown topic [UNKNOWN_TOPIC_ID]', [
+    { topicId: NO_TOPIC_ID, acks: [[0, 0, ACCEPT]] },
+  ])
+  await a.acknowledge('an unknown partition [UNKNOWN_TOPIC_OR_PARTITION]', [
+    { topicId, partition: 5, acks: [[0, 0, ACCEPT]] },
+  ])
   await a.acknowledge('one record', part([0, 0, ACCEPT]))
-  await a.acknowledge('repeated', part([0, 0, ACCEPT]))
+  await a.acknowledge('repeated [NONE]', part([0, 0, ACCEPT]))
   await a.acknowledge('one type per record', part([1, 4, ACCEPT, RELEASE, REJECT, GAP]))
-  await a.acknowledge('renews', part([5, 5, RENEW]), version >= 2 ? { isRenewAck: true } : {})
+  await a.acknowledge(
+    'renews [INVALID_REQUEST, v2+ NONE]',
+    part([5, 5, RENEW]),
+    version >= 2 ? { isRenewAck: true } : {},
+  )
   await a.fetch('the released record')
   await a.leave('the last record', part([5, 5, ACCEPT]))
-  await a.acknowledge('after the requests', part([5, 5, ACCEPT]), {
+  await a.acknowledge('after the requests [SHARE_SESSION_NOT_FOUND]', part([5, 5, ACCEPT]), {
     shareSessionEpoch: FINAL_EPOCH,
   })
 }
 
 async function invalidRequests(member: ShareSessionMember, topicId: string): Promise<void> {
   const part = [{ topicId, acks: [[0, 0, ACCEPT]] }]
-  await member.acknowledge('no group', part, { groupId: null })
-  await member.acknowledge('no member', part, { memberId: null })
-  await member.acknowledge('an empty member', part, { memberId: '' })
-  await member.acknowledge('a long member id', part, { memberId: 'm'.repeat(37) })
-  await member.acknowledge('the first epoch', part)
-  await member.acknowledge('no session', part, { shareSessionEpoch: 1 })
-  await member.acknowledge('closing an unknown session', part, { shareSessionEpoch: FINAL_EPOCH })
+  await member.acknowledge('no group [INVALID_REQUEST]', part, { groupId: null })
+  await member.acknowledge('no member [INVALID_REQUEST]', part, { memberId: null })
+  await member.acknowledge('an empty member [INVALID_REQUEST]', part, { memberId: '' })
+  await member.acknowledge('a long member id [INVALID_REQUEST]', part, { memberId: 'm'.repeat(37) })
+  await member.acknowledge('the first epoch [INVALID_SHARE_SESSION_EPOCH]', part)
+  await member.acknowledge('no session [SHARE_SESSION_NOT_FOUND]', part, { shareSessionEpoch: 1 })
+  await member.acknowledge('closing an unknown session [SHARE_SESSION_NOT_FOUND]', part, {
+    shareSessionEpoch: FINAL_EPOCH,
+  })
 }
 
 /** Acknowledgements that are malformed or do not match the member's acquired records. */
@@ -96,41 +106,41 @@ async function invalidAcknowledgements(t: Session): Promise<void> {
   const a = new ShareSessionMember(t, 'wrong', 'a')
   await a.fetch('two batches', [{ topicId }], { maxRecords: 6 })
   const cases: [string, number[][]][] = [
-    ['no type', [[0, 2]]],
-    ['too few types', [[0, 2, ACCEPT, ACCEPT]]],
-    ['too many types', [[0, 2, ACCEPT, ACCEPT, ACCEPT, ACCEPT]]],
-    ['a negative type', [[0, 2, -1]]],
-    ['an unknown type', [[0, 2, 5]]],
-    ['a renewal without isRenewAck', [[0, 2, RENEW]]],
-    ['last offset before first offset', [[2, 0, ACCEPT]]],
-    ['negative offsets', [[-5, -1, ACCEPT]]],
-    ['from a negative offset on', [[-5, 1, ACCEPT]]],
+    ['no type [INVALID_REQUEST]', [[0, 2]]],
+    ['too few types [INVALID_REQUEST]', [[0, 2, ACCEPT, ACCEPT]]],
+    ['too many types [INVALID_REQUEST]', [[0, 2, ACCEPT, ACCEPT, ACCEPT, ACCEPT]]],
+    ['a negative type [INVALID_REQUEST]', [[0, 2, -1]]],
+    ['an unknown type [INVALID_REQUEST]', [[0, 2, 5]]],
+    ['a renewal without isRenewAck [INVALID_REQUEST]', [[0, 2, RENEW]]],
+    ['last offset before first offset [INVALID_REQUEST]', [[2, 0, ACCEPT]]],
+    ['negative offsets [INVALID_REQUEST]', [[-5, -1, ACCEPT]]],
+    ['from a negative offset on [INVALID_REQUEST]', [[-5, 1, ACCEPT]]],
     [
-      'overlapping batches',
+      'overlapping batches [INVALID_REQUEST]',
       [
         [0, 2, ACCEPT],
         [1, 3, ACCEPT],
       ],
     ],
     [
-      'batches that share an offset',
+      'batches that share an offset [INVALID_RECORD_STATE]',
       [
         [0, 2, ACCEPT],
         [2, 4, ACCEPT],
       ],
     ],
     [
-      'batches that are not in order',
+      'batches that are not in order [INVALID_REQUEST]',
       [
         [3, 4, ACCEPT],
         [0, 1, ACCEPT],
       ],
     ],
-    ['unacquired records', [[6, 8, ACCEPT]]],
-    ['partly unacquired records', [[3, 8, ACCEPT]]],
-    ['offsets beyond the log end', [[90, 99, ACCEPT]]],
+    ['unacquired records [INVALID_REQUEST]', [[6, 8, ACCEPT]]],
+    ['partly unacquired records [INVALID_REQUEST]', [[3, 8, ACCEPT]]],
+    ['offsets beyond the log end [INVALID_REQUEST]', [[90, 99, ACCEPT]]],
     [
-      'a valid batch before an invalid one',
+      'a valid batch before an invalid one [INVALID_REQUEST]',
       [
         [0, 2, ACCEPT],
         [6, 8, ACCEPT],
@@ -138,7 +148,7 @@ async function invalidAcknowledgements(t: Session): Promise<void> {
     ],
   ]
   for (const [label, acks] of cases) await a.acknowledge(label, [{ topicId, acks }])
-  await a.acknowledge('all acquired records', [{ topicId, acks: [[0, 5, ACCEPT]] }])
+  await a.acknowledge('all acquired records [NONE]', [{ topicId, acks: [[0, 5, ACCEPT]] }])
   await a.acknowledge('all again', [{ topicId, acks: [[0, 5, ACCEPT]] }])
   await a.acknowledge('an already accepted record', [{ topicId, acks: [[2, 2, ACCEPT]] }])
   await a.fetch('remaining records')
@@ -153,10 +163,14 @@ async function foreignRecords(t: Session): Promise<void> {
   const b = new ShareSessionMember(t, 'others', 'b')
   await a.fetch('the first batch', [{ topicId }], { maxRecords: 1 })
   await b.fetch('the second batch', [{ topicId }])
-  await b.acknowledge('records of a', [{ topicId, acks: [[0, 2, ACCEPT]] }])
-  await b.acknowledge('one record of a', [{ topicId, acks: [[1, 1, ACCEPT]] }])
-  await b.acknowledge('its own and those of a', [{ topicId, acks: [[0, 5, ACCEPT]] }])
-  await a.acknowledge('its own and those of b', [
+  await b.acknowledge('records of a [INVALID_RECORD_STATE]', [{ topicId, acks: [[0, 2, ACCEPT]] }])
+  await b.acknowledge('one record of a [INVALID_RECORD_STATE]', [
+    { topicId, acks: [[1, 1, ACCEPT]] },
+  ])
+  await b.acknowledge('its own and those of a [INVALID_RECORD_STATE]', [
+    { topicId, acks: [[0, 5, ACCEPT]] },
+  ])
+  await a.acknowledge('its own and those of b [INVALID_RECORD_STATE]', [
     {
       topicId,
       acks: [
@@ -167,9 +181,11 @@ async function foreignRecords(t: Session): Promise<void> {
   ])
   await a.acknowledge('releases one record', [{ topicId, acks: [[1, 1, RELEASE]] }])
   await b.fetch('the record that a released', [], REDELIVERY_WAIT)
-  await a.acknowledge('the record that b acquired', [{ topicId, acks: [[1, 1, ACCEPT]] }])
+  await a.acknowledge('the record that b acquired [INVALID_RECORD_STATE]', [
+    { topicId, acks: [[1, 1, ACCEPT]] },
+  ])
   const unread = await createShareTopic(t, 'unread')
-  await a.acknowledge('a partition that was never fetched', [
+  await a.acknowledge('a partition that was never fetched [UNKNOWN_TOPIC_OR_PARTITION]', [
     { topicId: unread, acks: [[0, 0, ACCEPT]] },
   ])
   const both = [
@@ -177,7 +193,12 @@ async function foreignRecords(t: Session): Promise<void> {
     { topicId: unread, acks: [[0, 0, ACCEPT]] },
     { topicId: NO_TOPIC_ID, acks: [[0, 0, ACCEPT]] },
   ]
-  await a.acknowledge('valid and invalid partitions', both, {}, UNORDERED)
+  await a.acknowledge(
+    'valid and invalid partitions [UNKNOWN_TOPIC_OR_PARTITION and UNKNOWN_TOPIC_ID]',
+    both,
+    {},
+    UNORDERED,
+  )
 }
 
 /** Acknowledgements in a ShareFetch request. */
@@ -195,13 +216,17 @@ async function piggybacked(t: Session): Promise<void> {
       maxRecords: 1,
     },
   )
-  await a.fetch('invalid, and gets nothing', [{ topicId, acks: [[5, 3, ACCEPT]] }], SHORT_WAIT)
   await a.fetch(
-    'an unknown partition',
+    'invalid, and gets nothing [INVALID_REQUEST]',
+    [{ topicId, acks: [[5, 3, ACCEPT]] }],
+    SHORT_WAIT,
+  )
+  await a.fetch(
+    'an unknown partition [UNKNOWN_TOPIC_OR_PARTITION]',
     [{ topicId, partition: 4, acks: [[0, 0, ACCEPT]] }],
     SHORT_WAIT,
   )
-  await a.fetch('forgets and accepts', [{ topicId, acks: [[3, 5, ACCEPT]] }], {
+  await a.fetch('forgets and accepts', [{ topicId, acks: [[7, 7, ACCEPT]] }], {
     forgottenTopicsData: [{ topicId, partitions: [0] }],
     ...SHORT_WAIT,
   })
@@ -209,7 +234,7 @@ async function piggybacked(t: Session): Promise<void> {
   await a.fetch('the final fetch', [{ topicId, acks: [[6, 6, ACCEPT]] }])
   a.epoch = 0
   const b = new ShareSessionMember(t, 'piggybacked', 'b')
-  await b.fetch('remaining records', [{ topicId }], SHORT_WAIT)
+  await b.fetch('the records of the forgotten partition stay acquired', [{ topicId }], SHORT_WAIT)
 }
 
 /** Released records are redelivered until they reach the delivery limit. */
@@ -247,8 +272,8 @@ async function locks(t: Session): Promise<void> {
   const b = new ShareSessionMember(t, 'locks', 'b')
   await a.fetch('all', [{ topicId }])
   await b.fetch('records whose locks expired', [{ topicId }])
-  await a.acknowledge('too late', [{ topicId, acks: [[0, 2, ACCEPT]] }])
-  await b.acknowledge('in time', [{ topicId, acks: [[0, 5, ACCEPT]] }])
+  await a.acknowledge('too late [INVALID_RECORD_STATE]', [{ topicId, acks: [[0, 2, ACCEPT]] }])
+  await b.acknowledge('in time [NONE]', [{ topicId, acks: [[0, 5, ACCEPT]] }])
 }
 
 /** Lock renewal, also in a group that disables it. */
@@ -261,23 +286,35 @@ async function renewals(t: Session): Promise<void> {
   await a.acknowledge('renews one', [{ topicId, acks: [[1, 1, RENEW]] }], renewAck)
   const mixed = [{ topicId, acks: [[0, 2, RENEW, ACCEPT, RENEW]] }]
   await a.acknowledge('renews and accepts', mixed, renewAck)
-  await a.acknowledge('renews an accepted record', mixed, renewAck)
+  await a.acknowledge('renews an accepted record [INVALID_RECORD_STATE]', mixed, renewAck)
   await a.fetch('renews with a fetch', [{ topicId, acks: [[3, 5, RENEW]] }], RENEWAL)
   await a.fetch('isRenewAck without acknowledgements', [], RENEWAL)
   await a.fetch('isRenewAck with an accept', [{ topicId, acks: [[3, 3, ACCEPT]] }], RENEWAL)
-  await a.fetch('renews without isRenewAck', [{ topicId, acks: [[4, 4, RENEW]] }], SHORT_WAIT)
+  await a.fetch(
+    'renews without isRenewAck [INVALID_REQUEST]',
+    [{ topicId, acks: [[4, 4, RENEW]] }],
+    SHORT_WAIT,
+  )
   for (const field of ['maxWaitMs', 'minBytes', 'maxBytes', 'maxRecords']) {
     const more = { ...RENEWAL, [field]: 1 }
-    await a.fetch(`renews with ${field}`, [{ topicId, acks: [[4, 4, RENEW]] }], more)
+    await a.fetch(
+      `renews with ${field} [INVALID_REQUEST]`,
+      [{ topicId, acks: [[4, 4, RENEW]] }],
+      more,
+    )
   }
   await configureGroup(t, 'renewals', { 'share.renew.acknowledge.enable': 'false' })
-  await a.acknowledge('renewal disabled', [{ topicId, acks: [[4, 4, RENEW]] }], renewAck)
   await a.acknowledge(
-    'renewal disabled, with an accept',
+    'renewal disabled [INVALID_RECORD_STATE]',
+    [{ topicId, acks: [[4, 4, RENEW]] }],
+    renewAck,
+  )
+  await a.acknowledge(
+    'renewal disabled, with an accept [INVALID_RECORD_STATE]',
     [{ topicId, acks: [[4, 5, ACCEPT, RENEW]] }],
     renewAck,
   )
-  await a.acknowledge('accepts the records that it still holds', [
+  await a.acknowledge('accepts the records that it still holds [NONE]', [
     { topicId, acks: [[4, 5, ACCEPT]] },
   ])
 }

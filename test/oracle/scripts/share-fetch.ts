@@ -80,7 +80,7 @@ async function eachVersion(t: Session, version: number): Promise<void> {
   const part = { topicId }
   const early = new ShareSessionMember(t, groupId, 'early', version)
   // Apache Kafka returns the error only after the wait.
-  await early.fetch('an uninitialized group', [part], REDELIVERY_WAIT)
+  await early.fetch('an uninitialized group [ANY_ERROR]', [part], REDELIVERY_WAIT)
   await initializeShareState(t, groupId, topicId, 2)
   const a = new ShareSessionMember(t, groupId, 'a', version)
   await invalidRequests(a, topicId)
@@ -103,7 +103,7 @@ async function eachVersion(t: Session, version: number): Promise<void> {
   )
   a.epoch = FINAL_EPOCH
   await a.fetch('the final fetch', [{ topicId, partition: 1, acks: [[0, 0, AckType.RELEASE]] }])
-  await a.fetch('after the final fetch')
+  await a.fetch('after the final fetch [SHARE_SESSION_NOT_FOUND]')
   await new ShareSessionMember(t, groupId, 'c', version).fetch(
     'the record that a released',
     [part, { topicId, partition: 1 }],
@@ -114,35 +114,43 @@ async function eachVersion(t: Session, version: number): Promise<void> {
 
 async function invalidRequests(member: ShareSessionMember, topicId: string): Promise<void> {
   const part = [{ topicId }]
-  await member.fetch('no group', part, { groupId: null })
-  await member.fetch('an empty group', part, { groupId: '', ...SHORT_WAIT })
-  await member.fetch('no member', part, { memberId: null })
-  await member.fetch('an empty member', part, { memberId: '' })
-  await member.fetch('a long member id', part, { memberId: 'm'.repeat(37) })
-  await member.fetch('no session', part, { shareSessionEpoch: 1 })
-  await member.fetch('closing an unknown session', [], { shareSessionEpoch: FINAL_EPOCH })
-  await member.fetch('a negative epoch', [], { shareSessionEpoch: -2 })
-  await member.fetch('acknowledges in the first fetch', [
+  await member.fetch('no group [INVALID_REQUEST]', part, { groupId: null })
+  await member.fetch('an empty group [UNKNOWN_SERVER_ERROR]', part, { groupId: '', ...SHORT_WAIT })
+  member.epoch = 0
+  await member.fetch('no member [INVALID_REQUEST]', part, { memberId: null })
+  await member.fetch('an empty member [INVALID_REQUEST]', part, { memberId: '' })
+  await member.fetch('a long member id [INVALID_REQUEST]', part, { memberId: 'm'.repeat(37) })
+  await member.fetch('no session [SHARE_SESSION_NOT_FOUND]', part, { shareSessionEpoch: 1 })
+  await member.fetch('closing an unknown session [SHARE_SESSION_NOT_FOUND]', [], {
+    shareSessionEpoch: FINAL_EPOCH,
+  })
+  await member.fetch('a negative epoch without a session [SHARE_SESSION_NOT_FOUND]', [], {
+    shareSessionEpoch: -2,
+  })
+  await member.fetch('acknowledges in the first fetch [INVALID_REQUEST]', [
     { topicId, acks: [[0, 1, AckType.ACCEPT]] },
   ])
   const renewal = { isRenewAck: true, maxWaitMs: 10, minBytes: 1, maxBytes: 1, maxRecords: 1 }
-  if (member.version >= 2) await member.fetch('renews in the first fetch', part, renewal)
-  await member.fetch('an empty request', [], SHORT_WAIT)
+  if (member.version >= 2)
+    await member.fetch('renews in the first fetch [INVALID_REQUEST]', part, renewal)
+  await member.fetch('an empty request [NONE]', [], SHORT_WAIT)
   member.epoch = 0
-  await member.fetch('an unknown topic', [{ topicId: NO_TOPIC_ID }])
-  await member.fetch('the unknown topic again', [])
+  await member.fetch('an unknown topic [UNKNOWN_TOPIC_ID]', [{ topicId: NO_TOPIC_ID }])
+  await member.fetch('the unknown topic again [UNKNOWN_TOPIC_ID]', [])
   await member.fetch('the unknown topic forgotten', [], {
     forgottenTopicsData: [{ topicId: NO_TOPIC_ID, partitions: [0] }],
     ...SHORT_WAIT,
   })
   member.epoch = 0
-  await member.fetch('an unknown partition', [{ topicId, partition: 7 }])
-  await member.fetch('the unknown partition again', [])
+  await member.fetch('an unknown partition [UNKNOWN_TOPIC_OR_PARTITION]', [
+    { topicId, partition: 7 },
+  ])
+  await member.fetch('the unknown partition again [UNKNOWN_TOPIC_OR_PARTITION]', [])
   member.epoch = 0
   await member.fetch('no records', part, { maxRecords: 0 })
   await member.fetch('no bytes', [], { maxBytes: 0 })
   await member.fetch('negative maxRecords', [], { maxRecords: -1, ...SHORT_WAIT })
-  await member.fetch('negative maxBytes', [], { maxBytes: -1, ...SHORT_WAIT }, FAILED)
+  await member.fetch('negative maxBytes [ANY_ERROR]', [], { maxBytes: -1, ...SHORT_WAIT }, FAILED)
   member.epoch = 0
 }
 
@@ -157,9 +165,14 @@ async function sessions(t: Session): Promise<void> {
   const a = new ShareSessionMember(t, 'sessions', 'a')
   const parts = [0, 1, 2].map((partition) => ({ topicId, partition }))
   await a.fetch('begins', parts, SHORT_WAIT, UNORDERED)
-  await a.fetch('a repeated epoch', [], { shareSessionEpoch: 0, ...SHORT_WAIT })
-  await a.fetch('a skipped epoch', [], { shareSessionEpoch: 3 })
-  await a.fetch('the last epoch again', [], { shareSessionEpoch: 1, ...SHORT_WAIT })
+  await a.fetch('epoch 0 again [NONE]', [], { shareSessionEpoch: 0, ...SHORT_WAIT })
+  await a.fetch('a skipped epoch [INVALID_SHARE_SESSION_EPOCH]', [], { shareSessionEpoch: 3 })
+  await a.fetch('a negative epoch [INVALID_SHARE_SESSION_EPOCH]', [], { shareSessionEpoch: -2 })
+  await a.fetch('the next epoch [NONE]', [], { shareSessionEpoch: 1, ...SHORT_WAIT })
+  await a.fetch('the last epoch again [INVALID_SHARE_SESSION_EPOCH]', [], {
+    shareSessionEpoch: 1,
+    ...SHORT_WAIT,
+  })
   a.epoch = 0
   await a.fetch('starts again', parts.slice(0, 1), SHORT_WAIT)
   await a.fetch('more', [...parts.slice(1), { topicId: other }], SHORT_WAIT, UNORDERED)
@@ -202,9 +215,14 @@ async function changingTopics(t: Session): Promise<void> {
     { replicaId: -1, topics: [list] },
     { until: ({ topics }) => topics[0].partitions[0].errorCode === 3 },
   )
-  await a.fetch('a deleted topic', [], {}, FAILED)
-  await a.fetch('a deleted and an existing topic', [{ topicId: steady }], SHORT_WAIT, FAILED)
-  await a.acknowledge('a record of the deleted topic', [
+  await a.fetch('a deleted topic [UNKNOWN_TOPIC_OR_PARTITION]', [], {}, FAILED)
+  await a.fetch(
+    'a deleted and an existing topic [UNKNOWN_TOPIC_OR_PARTITION]',
+    [{ topicId: steady }],
+    SHORT_WAIT,
+    FAILED,
+  )
+  await a.acknowledge('a record of the deleted topic [UNKNOWN_TOPIC_ID]', [
     { topicId, acks: [[0, 0, AckType.ACCEPT]] },
   ])
   const created = await createShareTopic(t, 'changing')
@@ -266,7 +284,7 @@ async function records(t: Session): Promise<void> {
   await initializeShareState(t, 'records', topicId)
   const mode = { shareAcquireMode: 2 }
   await new ShareSessionMember(t, 'records', 'a').fetch(
-    'an unknown acquire mode',
+    'an unknown acquire mode [ANY_ERROR]',
     part,
     mode,
     FAILED,

@@ -34,17 +34,20 @@ function describe(t: Session, label: string, ...groupIds: string[]): Promise<Bod
 
 async function invalidRequests(t: Session): Promise<void> {
   const subscribedTopicNames = ['heard']
-  await heartbeat(t, 'no member id', { memberId: '', subscribedTopicNames })
-  await heartbeat(t, 'a blank member id', { memberId: ' ', subscribedTopicNames })
-  await heartbeat(t, 'a long member id', { memberId: 'm'.repeat(37), subscribedTopicNames })
-  await heartbeat(t, 'no group', { groupId: '', subscribedTopicNames })
-  await heartbeat(t, 'an empty rack', { rackId: '', subscribedTopicNames })
-  await heartbeat(t, 'no topics', {})
-  await heartbeat(t, 'an empty list of topics', { subscribedTopicNames: [] })
-  await heartbeat(t, 'a negative epoch', { memberEpoch: -2 })
-  await heartbeat(t, 'an unknown group', { memberEpoch: 1 })
-  await heartbeat(t, 'leaves an unknown group', { memberEpoch: LEAVE })
-  await describe(t, 'nothing', 'nothing', '')
+  await heartbeat(t, 'no member id [INVALID_REQUEST]', { memberId: '', subscribedTopicNames })
+  await heartbeat(t, 'a blank member id [INVALID_REQUEST]', { memberId: ' ', subscribedTopicNames })
+  await heartbeat(t, 'a long member id [INVALID_REQUEST]', {
+    memberId: 'm'.repeat(37),
+    subscribedTopicNames,
+  })
+  await heartbeat(t, 'no group [INVALID_REQUEST]', { groupId: '', subscribedTopicNames })
+  await heartbeat(t, 'an empty rack [INVALID_REQUEST]', { rackId: '', subscribedTopicNames })
+  await heartbeat(t, 'no topics [INVALID_REQUEST]', {})
+  await heartbeat(t, 'an empty list of topics [INVALID_REQUEST]', { subscribedTopicNames: [] })
+  await heartbeat(t, 'a negative epoch [INVALID_REQUEST]', { memberEpoch: -2 })
+  await heartbeat(t, 'an unknown group [GROUP_ID_NOT_FOUND]', { memberEpoch: 1 })
+  await heartbeat(t, 'leaves an unknown group [GROUP_ID_NOT_FOUND]', { memberEpoch: LEAVE })
+  await describe(t, 'nothing [INVALID_GROUP_ID and GROUP_ID_NOT_FOUND]', 'nothing', '')
 }
 
 async function members(t: Session): Promise<void> {
@@ -59,24 +62,38 @@ async function members(t: Session): Promise<void> {
   })
   const { memberEpoch } = assigned
   await heartbeat(t, 'a heartbeats', { memberEpoch })
-  await heartbeat(t, 'a sends a future epoch', { memberEpoch: 99 })
-  await heartbeat(t, 'a sends a stale epoch', { memberEpoch: memberEpoch - 2 })
+  await heartbeat(t, 'a sends a future epoch [FENCED_MEMBER_EPOCH]', { memberEpoch: 99 })
+  await heartbeat(t, 'a sends a stale epoch [FENCED_MEMBER_EPOCH]', {
+    memberEpoch: memberEpoch - 2,
+  })
   await describe(t, 'one member', GROUP)
   const b = await heartbeat(t, 'b joins', { memberId: 'b', subscribedTopicNames })
-  await heartbeat(t, 'c exceeds the group size', { memberId: 'c', subscribedTopicNames })
+  await heartbeat(t, 'c exceeds the group size [GROUP_MAX_SIZE_REACHED]', {
+    memberId: 'c',
+    subscribedTopicNames,
+  })
   await heartbeat(t, 'a shares the partition', { memberEpoch })
   await heartbeat(t, 'b subscribes to an unknown topic', {
     memberId: 'b',
     memberEpoch: b.memberEpoch,
     subscribedTopicNames: ['unheard'],
   })
-  await heartbeat(t, 'an unknown member leaves', { memberId: 'x', memberEpoch: LEAVE })
+  await heartbeat(t, 'an unknown member leaves [UNKNOWN_MEMBER_ID]', {
+    memberId: 'x',
+    memberEpoch: LEAVE,
+  })
   await describe(t, 'two members', GROUP)
   const filter = { statesFilter: [], typesFilter: ['share'] }
   await t.request('share groups', ApiKey.ListGroups, 5, filter, UNORDERED)
-  await t.request('with members', ApiKey.DeleteGroups, 2, { groupsNames: [GROUP] }, UNORDERED)
-  await alter(t, 'with members', [['heard', 0, 1]])
-  await remove(t, 'with members', 'heard')
+  await t.request(
+    'with members [NON_EMPTY_GROUP]',
+    ApiKey.DeleteGroups,
+    2,
+    { groupsNames: [GROUP] },
+    UNORDERED,
+  )
+  await alter(t, 'with members [NON_EMPTY_GROUP]', [['heard', 0, 1]])
+  await remove(t, 'with members [NON_EMPTY_GROUP]', 'heard')
   await heartbeat(t, 'a leaves', { memberEpoch: LEAVE })
   await heartbeat(t, 'b leaves', { memberId: 'b', memberEpoch: LEAVE })
   await describe(t, 'no members', GROUP)
@@ -125,27 +142,27 @@ async function describeOffsets(t: Session, label: string, groupId = GROUP): Prom
 async function offsets(t: Session): Promise<void> {
   await describeOffsets(t, 'initially')
   await describeOffsets(t, 'for an unknown group', UNKNOWN_ID)
-  await alter(t, 'for a known and an unknown topic', [
+  await alter(t, 'for a known and an unknown topic [UNKNOWN_TOPIC_OR_PARTITION]', [
     ['heard', 0, 0],
     ['nowhere', 0, 0],
   ])
-  await alter(t, 'for an unknown partition', [['heard', 9, 0]])
-  await alter(t, 'for an empty group id', [['heard', 0, 0]], '')
+  await alter(t, 'for an unknown partition [UNKNOWN_TOPIC_OR_PARTITION]', [['heard', 9, 0]])
+  await alter(t, 'for an empty group id [INVALID_GROUP_ID]', [['heard', 0, 0]], '')
   await alter(t, 'for a new group', [['heard', 1, 0]], 'new')
   await describeOffsets(t, 'after altering')
   await describe(t, 'a new group', 'new')
   await remove(t, 'for a known topic', 'heard')
-  await remove(t, 'again', 'heard')
-  await remove(t, 'for an unknown topic', 'nowhere')
-  await remove(t, 'for an unknown group', 'heard', UNKNOWN_ID)
-  await remove(t, 'for an empty group id', 'heard', '')
+  await remove(t, 'again [UNKNOWN_TOPIC_OR_PARTITION]', 'heard')
+  await remove(t, 'for an unknown topic [UNKNOWN_TOPIC_OR_PARTITION]', 'nowhere')
+  await remove(t, 'for an unknown group [GROUP_ID_NOT_FOUND]', 'heard', UNKNOWN_ID)
+  await remove(t, 'for an empty group id [INVALID_GROUP_ID]', 'heard', '')
   await describeOffsets(t, 'after deleting')
   const groupsNames = ['new']
   await t.request('empty', ApiKey.DeleteGroups, 2, { groupsNames }, UNORDERED)
-  await describe(t, 'a deleted group', 'new')
+  await describe(t, 'a deleted group [GROUP_ID_NOT_FOUND]', 'new')
   const deletable = { ...UNORDERED, deviation: 'undeletable-share-groups' }
   await t.request(
-    'after altering an unknown partition',
+    'after altering an unknown partition [ANY_ERROR]',
     ApiKey.DeleteGroups,
     2,
     { groupsNames: [GROUP] },

@@ -3,6 +3,7 @@ import { CompressionType } from '../../../src/protocol/records/index.js'
 import { fetchBody } from '../../support/requests/fetch-requests.js'
 import {
   batchOf,
+  ONE_SEGMENT,
   prepareTransactions,
   produceTo,
   RECORD_TIMESTAMP_MS,
@@ -134,7 +135,7 @@ async function compacted(t: Session): Promise<void> {
 
 /** Transactional records and markers, at both isolation levels. */
 async function transactions(t: Session): Promise<void> {
-  const topicId = await createShareTopic(t, 'transactions')
+  const topicId = await createShareTopic(t, 'transactions', 1, ONE_SEGMENT)
   const levels = ['read_committed', 'read_uncommitted']
   for (const level of levels) {
     await configureGroup(t, level, { 'share.isolation.level': level })
@@ -197,7 +198,7 @@ async function resetPolicies(t: Session): Promise<void> {
   await new ShareSessionMember(t, 'no policy', 'a').fetch('no policy', [{ topicId }], SHORT_WAIT)
   await initializeShareState(t, 'too far', topicId, 1, 100)
   await new ShareSessionMember(t, 'too far', 'a').fetch(
-    'a start offset beyond the log end',
+    'a start offset beyond the log end [NONE]',
     [{ topicId }],
     REDELIVERY_WAIT,
   )

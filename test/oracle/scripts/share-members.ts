@@ -84,13 +84,13 @@ async function epochs(t: Session): Promise<void> {
     memberEpoch: epoch - 1,
     subscribedTopicNames,
   })
-  await a.heartbeat('an older epoch', { memberEpoch: epoch - 2 })
-  await a.heartbeat('the next epoch', { memberEpoch: epoch + 1 })
-  await a.heartbeat('the maximum epoch', { memberEpoch: MAX_INT })
-  await a.heartbeat('epoch -2', { memberEpoch: -2 })
-  await a.heartbeat('the lowest epoch', { memberEpoch: -MAX_INT - 1 })
+  await a.heartbeat('an older epoch [FENCED_MEMBER_EPOCH]', { memberEpoch: epoch - 2 })
+  await a.heartbeat('the next epoch [FENCED_MEMBER_EPOCH]', { memberEpoch: epoch + 1 })
+  await a.heartbeat('the maximum epoch [FENCED_MEMBER_EPOCH]', { memberEpoch: MAX_INT })
+  await a.heartbeat('epoch -2 [INVALID_REQUEST]', { memberEpoch: -2 })
+  await a.heartbeat('the lowest epoch [INVALID_REQUEST]', { memberEpoch: -MAX_INT - 1 })
   await a.heartbeat('joins again', { memberEpoch: JOIN, subscribedTopicNames })
-  await a.heartbeat('joins again without topics', { memberEpoch: JOIN })
+  await a.heartbeat('joins again without topics [INVALID_REQUEST]', { memberEpoch: JOIN })
   await a.heartbeat('joins again with another topic', {
     memberEpoch: JOIN,
     subscribedTopicNames: ['two'],
@@ -101,12 +101,12 @@ async function epochs(t: Session): Promise<void> {
     { until: isAssigned },
   )
   const x = new Member(t, 'epochs', 'x')
-  await x.heartbeat('is unknown', { memberEpoch: 1 })
-  await x.heartbeat('is unknown and sends a full heartbeat', {
+  await x.heartbeat('is unknown [UNKNOWN_MEMBER_ID]', { memberEpoch: 1 })
+  await x.heartbeat('is unknown and sends a full heartbeat [UNKNOWN_MEMBER_ID]', {
     memberEpoch: a.epoch,
     subscribedTopicNames,
   })
-  await x.heartbeat('is unknown and leaves', { memberEpoch: LEAVE })
+  await x.heartbeat('is unknown and leaves [UNKNOWN_MEMBER_ID]', { memberEpoch: LEAVE })
   await describe(t, 'after wrong epochs', 'epochs')
 }
 
@@ -145,8 +145,8 @@ async function racks(t: Session): Promise<void> {
   await a.heartbeat('has partitions', { subscribedTopicNames }, { until: isAssigned })
   await describe(t, 'a rack', 'racks')
   await a.heartbeat('moves', { rackId: 'r2' })
-  await a.heartbeat('moves to a rack without a name', { rackId: '' })
-  await a.heartbeat('moves to a blank rack', { rackId: ' ' })
+  await a.heartbeat('moves to a rack without a name [INVALID_REQUEST]', { rackId: '' })
+  await a.heartbeat('moves to a blank rack [INVALID_REQUEST]', { rackId: ' ' })
   await a.heartbeat('rejoins without a rack', { memberEpoch: JOIN, subscribedTopicNames })
   await describe(t, 'another rack', 'racks')
 }
@@ -156,13 +156,20 @@ async function tooMany(t: Session): Promise<void> {
   const subscribedTopicNames = ['one']
   await a!.join('one')
   await b!.heartbeat('joins', { subscribedTopicNames })
-  await c!.heartbeat('exceeds the group size', { subscribedTopicNames })
-  await c!.heartbeat('exceeds the group size, with an epoch', { memberEpoch: 1 })
-  await c!.heartbeat('exceeds the group size, and leaves', { memberEpoch: LEAVE })
+  await c!.heartbeat('exceeds the group size [GROUP_MAX_SIZE_REACHED]', { subscribedTopicNames })
+  await c!.heartbeat('exceeds the group size, with an epoch [GROUP_MAX_SIZE_REACHED]', {
+    memberEpoch: 1,
+  })
+  await c!.heartbeat('exceeds the group size, and leaves [UNKNOWN_MEMBER_ID]', {
+    memberEpoch: LEAVE,
+  })
   await a!.heartbeat('joins again', { memberEpoch: JOIN, subscribedTopicNames })
   await b!.heartbeat('leaves', { memberEpoch: LEAVE })
   await c!.heartbeat('takes the free slot', { subscribedTopicNames })
-  await b!.heartbeat('rejoins the full group', { memberEpoch: JOIN, subscribedTopicNames })
+  await b!.heartbeat('rejoins the full group [GROUP_MAX_SIZE_REACHED]', {
+    memberEpoch: JOIN,
+    subscribedTopicNames,
+  })
   await describe(t, 'a full group', 'full')
 }
 
@@ -171,17 +178,17 @@ async function leaving(t: Session): Promise<void> {
   await a.join('one')
   const { epoch } = a
   await a.heartbeat('leaves with topics', { memberEpoch: LEAVE, subscribedTopicNames: ['two'] })
-  await a.heartbeat('leaves twice', { memberEpoch: LEAVE })
-  await a.heartbeat('heartbeats after leaving', { memberEpoch: epoch })
+  await a.heartbeat('leaves twice [UNKNOWN_MEMBER_ID]', { memberEpoch: LEAVE })
+  await a.heartbeat('heartbeats after leaving [UNKNOWN_MEMBER_ID]', { memberEpoch: epoch })
   await describe(t, 'after the member left', 'left')
   await a.heartbeat('rejoins', { memberEpoch: JOIN, subscribedTopicNames: ['one'] })
   await a.heartbeat('heartbeats')
   await describe(t, 'a group with a member again', 'left')
   await a.heartbeat('leaves', { memberEpoch: LEAVE })
   await t.request('left', ApiKey.DeleteGroups, 2, { groupsNames: ['left'] }, UNORDERED)
-  await a.heartbeat('leaves the deleted group', { memberEpoch: LEAVE })
-  await a.heartbeat('heartbeats to the deleted group', { memberEpoch: epoch })
-  await describe(t, 'a deleted group', 'left')
+  await a.heartbeat('leaves the deleted group [GROUP_ID_NOT_FOUND]', { memberEpoch: LEAVE })
+  await a.heartbeat('heartbeats to the deleted group [GROUP_ID_NOT_FOUND]', { memberEpoch: epoch })
+  await describe(t, 'a deleted group [GROUP_ID_NOT_FOUND]', 'left')
   await a.heartbeat('starts again', { memberEpoch: JOIN, subscribedTopicNames: ['one'] })
 }
 
@@ -195,17 +202,25 @@ async function otherTypes(t: Session): Promise<void> {
   await t.requestUnrecorded(ApiKey.StreamsGroupHeartbeat, 0, streamsBody(streams!, 'a', topology))
   for (const groupId of [classic!, consumer!, streams!]) {
     const a = new Member(t, groupId)
-    await a.heartbeat('joins', { subscribedTopicNames: ['one'] })
-    await a.heartbeat('heartbeats', { memberEpoch: 1 })
-    await a.heartbeat('leaves', { memberEpoch: LEAVE })
+    await a.heartbeat('joins [GROUP_ID_NOT_FOUND]', { subscribedTopicNames: ['one'] })
+    await a.heartbeat('heartbeats [GROUP_ID_NOT_FOUND]', { memberEpoch: 1 })
+    await a.heartbeat('leaves [GROUP_ID_NOT_FOUND]', { memberEpoch: LEAVE })
   }
-  await describe(t, 'groups of other types', classic!, consumer!, streams!)
+  await describe(t, 'groups of other types [GROUP_ID_NOT_FOUND]', classic!, consumer!, streams!)
 }
 
 async function descriptions(t: Session): Promise<void> {
   await describe(t, 'no groups')
   await describe(t, 'the same group twice', 'racks', 'racks')
-  await describe(t, 'known and unknown groups', 'racks', 'nothing', '', ' ', 'g'.repeat(300))
+  await describe(
+    t,
+    'known and unknown groups [INVALID_GROUP_ID and GROUP_ID_NOT_FOUND]',
+    'racks',
+    'nothing',
+    '',
+    ' ',
+    'g'.repeat(300),
+  )
   const body = { groupIds: ['racks', 'nothing', ''], includeAuthorizedOperations: true }
   await t.request('authorized operations', ApiKey.ShareGroupDescribe, 1, body, UNORDERED)
 }

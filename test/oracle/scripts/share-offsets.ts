@@ -91,12 +91,12 @@ async function withMember(t: Session): Promise<void> {
     until: ({ assignment }) => assignment?.topicPartitions.length > 0,
   })
   await describeGroup(t, groupId)
-  await alter(t, groupId, 'alters', [READ, [0, 1]])
-  await alter(t, groupId, 'alters nothing')
-  await alter(t, groupId, 'alters an unknown topic', ['nowhere', [0, 1]])
-  await remove(t, groupId, 'deletes', READ)
-  await remove(t, groupId, 'deletes nothing')
-  await remove(t, groupId, 'deletes an unknown topic', 'nowhere')
+  await alter(t, groupId, 'alters [NON_EMPTY_GROUP]', [READ, [0, 1]])
+  await alter(t, groupId, 'alters nothing [NON_EMPTY_GROUP]')
+  await alter(t, groupId, 'alters an unknown topic [NON_EMPTY_GROUP]', ['nowhere', [0, 1]])
+  await remove(t, groupId, 'deletes [NON_EMPTY_GROUP]', READ)
+  await remove(t, groupId, 'deletes nothing [NON_EMPTY_GROUP]')
+  await remove(t, groupId, 'deletes an unknown topic [NON_EMPTY_GROUP]', 'nowhere')
   await describeGroup(t, groupId)
   await heartbeat(LEAVE)
   await alter(t, groupId, 'alters after the member left', [READ, [0, 1]])
@@ -168,7 +168,7 @@ async function alterCases(t: Session): Promise<void> {
   )
   const deletable = { ...UNORDERED, deviation: 'undeletable-share-groups' }
   await t.request(
-    'groups with a negative partition',
+    'groups with a negative partition [ANY_ERROR]',
     ApiKey.DeleteGroups,
     2,
     { groupsNames: WITH_NEGATIVE_PARTITION },
@@ -191,11 +191,11 @@ async function describeCases(t: Session): Promise<void> {
   await describe(t, 'no groups')
   await describe(t, 'several groups', ['again', null], [UNKNOWN_ID, null], ['with a member', null])
   await describe(t, 'a group twice', ['again', null], ['again', null])
-  await describe(t, 'a group without a name', ['', null], ['', { [READ]: [0] }])
+  await describe(t, 'a group without a name [ANY_ERROR]', ['', null], ['', { [READ]: [0] }])
   await describe(t, 'no topics', ['again', {}])
-  await describe(t, 'no partitions', ['again', { [READ]: [] }])
+  await describe(t, 'no partitions [ANY_ERROR]', ['again', { [READ]: [] }])
   await describe(t, 'a partition twice', ['again', { [READ]: [0, 0] }])
-  await describe(t, 'a negative partition', ['again', { [READ]: [0, -1] }])
+  await describe(t, 'a negative partition [ANY_ERROR]', ['again', { [READ]: [0, -1] }])
   await describe(t, 'a negative partition of an unknown topic', ['again', { nowhere: [-1] }])
   await describe(t, 'unknown topics', ['again', { nowhere: [0, 1], [READ]: [0], '': [0] }])
   await describe(t, 'an unknown topic without partitions', ['again', { nowhere: [] }])
@@ -210,15 +210,32 @@ async function describeCases(t: Session): Promise<void> {
 async function deleteCases(t: Session): Promise<void> {
   const groupId = 'again'
   await remove(t, groupId, 'deletes nothing')
-  await remove(t, groupId, 'deletes a topic without a name', '')
-  await remove(t, groupId, 'deletes known and unknown topics', READ, 'nowhere')
+  await remove(t, groupId, 'deletes a topic without a name [UNKNOWN_TOPIC_OR_PARTITION]', '')
+  await remove(
+    t,
+    groupId,
+    'deletes known and unknown topics [UNKNOWN_TOPIC_OR_PARTITION]',
+    READ,
+    'nowhere',
+  )
   await describeGroup(t, groupId)
   await remove(t, groupId, 'deletes a topic twice', EMPTY, EMPTY)
   await describeGroup(t, groupId)
-  await remove(t, groupId, 'deletes already deleted offsets', READ, EMPTY)
+  await remove(
+    t,
+    groupId,
+    'deletes already deleted offsets [UNKNOWN_TOPIC_OR_PARTITION]',
+    READ,
+    EMPTY,
+  )
   await alter(t, groupId, 'alters deleted offsets', [READ, [0, 2]])
   await describeGroup(t, groupId)
-  await remove(t, 'no topics', 'deletes a topic without offsets', READ)
-  await remove(t, UNKNOWN_ID, 'deletes', READ)
-  await remove(t, UNKNOWN_ID, 'deletes nothing')
+  await remove(
+    t,
+    'with a member',
+    'deletes a topic without offsets [UNKNOWN_TOPIC_OR_PARTITION]',
+    EMPTY,
+  )
+  await remove(t, UNKNOWN_ID, 'deletes [GROUP_ID_NOT_FOUND]', READ)
+  await remove(t, UNKNOWN_ID, 'deletes nothing [GROUP_ID_NOT_FOUND]')
 }

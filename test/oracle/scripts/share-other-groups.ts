@@ -7,6 +7,7 @@ import {
 } from '../../support/requests/fixtures.js'
 import { joinBody } from '../../support/requests/group-requests.js'
 import type { Body, Session } from '../../support/requests/session.js'
+import { initProducer } from '../../support/requests/transaction-requests.js'
 import type { Script } from '../support/script.js'
 
 const TOPIC = 'read'
@@ -74,10 +75,10 @@ async function sendNonShareRequests(t: Session, groupId: string, topicId: string
   await commit(t, groupId, topicId)
   await commit(t, groupId, topicId, { memberId, generationIdOrMemberEpoch: 1 })
   const classicMember = { groupId, memberId, generationId: 1 }
-  await send('offsets of a transaction', 'TxnOffsetCommit', 3, {
-    transactionalId: 't',
-    producerId: 1,
-    producerEpoch: 0,
+  const producer = await initProducer(t, groupId)
+  await t.requestUnrecorded(ApiKey.AddOffsetsToTxn, 3, { ...producer, groupId })
+  await send('offsets of a transaction [GROUP_ID_NOT_FOUND]', 'TxnOffsetCommit', 3, {
+    ...producer,
     ...classicMember,
     topics: [{ name: TOPIC, partitions: [{ partitionIndex: 0, committedOffset: 1n }] }],
   })
@@ -94,45 +95,54 @@ async function sendNonShareRequests(t: Session, groupId: string, topicId: string
     { groupId, topics, memberId, memberEpoch: 1 },
   ]
   await send('offsets', 'OffsetFetch', 10, { groups })
-  await send('deletes offsets', 'OffsetDelete', 0, {
+  await send('deletes offsets [GROUP_ID_NOT_FOUND]', 'OffsetDelete', 0, {
     groupId,
     topics: [{ name: TOPIC, partitions: [{ partitionIndex: 0 }] }],
   })
-  await send('joins', 'JoinGroup', 9, joinBody(groupId, { memberId }))
-  await send('syncs', 'SyncGroup', 5, {
+  await send('joins [INCONSISTENT_GROUP_PROTOCOL]', 'JoinGroup', 9, joinBody(groupId, { memberId }))
+  await send('syncs [UNKNOWN_MEMBER_ID]', 'SyncGroup', 5, {
     ...classicMember,
     protocolType: 'consumer',
     protocolName: 'range',
     assignments: [],
   })
-  await send('heartbeats', 'Heartbeat', 4, classicMember)
-  await send('leaves', 'LeaveGroup', 5, { groupId, members: [{ memberId }] })
-  await send('joins', 'ConsumerGroupHeartbeat', 1, consumer(groupId))
-  await send('heartbeats', 'ConsumerGroupHeartbeat', 1, { ...consumer(groupId), memberEpoch: 1 })
+  await send('heartbeats [UNKNOWN_MEMBER_ID]', 'Heartbeat', 4, classicMember)
+  await send('leaves [UNKNOWN_MEMBER_ID]', 'LeaveGroup', 5, { groupId, members: [{ memberId }] })
+  await send('joins [GROUP_ID_NOT_FOUND]', 'ConsumerGroupHeartbeat', 1, consumer(groupId))
+  await send('heartbeats [GROUP_ID_NOT_FOUND]', 'ConsumerGroupHeartbeat', 1, {
+    ...consumer(groupId),
+    memberEpoch: 1,
+  })
   for (const version of [5, 6]) {
-    await send('is described', 'DescribeGroups', version, { groups: [groupId] })
+    await send('is described [v6+ GROUP_ID_NOT_FOUND]', 'DescribeGroups', version, {
+      groups: [groupId],
+    })
   }
-  await send('is described', 'ConsumerGroupDescribe', 1, { groupIds: [groupId] })
-  await send('is described', 'StreamsGroupDescribe', 0, { groupIds: [groupId] })
+  await send('is described [GROUP_ID_NOT_FOUND]', 'ConsumerGroupDescribe', 1, {
+    groupIds: [groupId],
+  })
+  await send('is described [GROUP_ID_NOT_FOUND]', 'StreamsGroupDescribe', 0, {
+    groupIds: [groupId],
+  })
 }
 
 /** Sends the requests of share groups. */
 async function sendShareRequests(t: Session, groupId: string): Promise<void> {
   const send = (label: string, api: ApiName, version: number, body: object) =>
     request(t, `${groupId}: ${label}`, api, version, body)
-  await shareHeartbeat(t, 'heartbeats', groupId, 1)
-  await shareHeartbeat(t, 'leaves', groupId, LEAVE)
-  await send('is described', 'ShareGroupDescribe', 1, { groupIds: [groupId] })
+  await shareHeartbeat(t, 'heartbeats [GROUP_ID_NOT_FOUND]', groupId, 1)
+  await shareHeartbeat(t, 'leaves [GROUP_ID_NOT_FOUND]', groupId, LEAVE)
+  await send('is described [GROUP_ID_NOT_FOUND]', 'ShareGroupDescribe', 1, { groupIds: [groupId] })
   const groups = [
     { groupId, topics: null },
     { groupId, topics: [{ topicName: TOPIC, partitions: [0] }] },
   ]
   await send('offsets', 'DescribeShareGroupOffsets', 1, { groups })
-  await send('alters offsets', 'AlterShareGroupOffsets', 0, {
+  await send('alters offsets [GROUP_ID_NOT_FOUND]', 'AlterShareGroupOffsets', 0, {
     groupId,
     topics: [{ topicName: TOPIC, partitions: [{ partitionIndex: 0, startOffset: 0 }] }],
   })
-  await send('deletes offsets', 'DeleteShareGroupOffsets', 0, {
+  await send('deletes offsets [GROUP_ID_NOT_FOUND]', 'DeleteShareGroupOffsets', 0, {
     groupId,
     topics: [{ topicName: TOPIC }],
   })
@@ -150,17 +160,17 @@ async function listGroups(t: Session): Promise<void> {
 
 /** Tests whether a group of another type can reuse the id of an empty or deleted group. */
 async function reuseGroupIds(t: Session, topicId: string): Promise<void> {
-  await shareHeartbeat(t, 'joins', 'offsets', JOIN)
-  await shareHeartbeat(t, 'joins', 'consumers', JOIN)
+  await shareHeartbeat(t, 'joins [GROUP_ID_NOT_FOUND]', 'offsets', JOIN)
+  await shareHeartbeat(t, 'joins [GROUP_ID_NOT_FOUND]', 'consumers', JOIN)
   await request(t, 'consumers: the member leaves', 'ConsumerGroupHeartbeat', 1, {
     ...heartbeatBody('consumers', memberId),
     memberEpoch: LEAVE,
   })
-  await shareHeartbeat(t, 'joins', 'consumers', JOIN)
+  await shareHeartbeat(t, 'joins [GROUP_ID_NOT_FOUND]', 'consumers', JOIN)
   const groupsNames = ['busy', 'idle', 'offsets', 'consumers', 'nothing']
   for (const version of [1, 2]) {
     await request(t, 'all are deleted', 'DeleteGroups', version, { groupsNames })
   }
   await commit(t, 'idle', topicId)
-  await shareHeartbeat(t, 'joins', 'consumers', JOIN)
+  await shareHeartbeat(t, 'joins [NONE]', 'consumers', JOIN)
 }

@@ -100,11 +100,11 @@ class ShareStateClient {
 
 async function beforeStateTopic(t: Session, topicId: string): Promise<void> {
   const early = new ShareStateClient(t, 'early', topicId)
-  await early.initialize('before the state topic exists')
-  await early.read('before the state topic exists')
-  await early.write('before the state topic exists', [])
-  await early.remove('before the state topic exists')
-  await early.summary('before the state topic exists')
+  await early.initialize('before the state topic exists [NOT_COORDINATOR]')
+  await early.read('before the state topic exists [NOT_COORDINATOR]')
+  await early.write('before the state topic exists [NOT_COORDINATOR]', [])
+  await early.remove('before the state topic exists [NOT_COORDINATOR]')
+  await early.summary('before the state topic exists [NOT_COORDINATOR]')
 }
 
 async function find(t: Session, topicId: string): Promise<void> {
@@ -113,7 +113,10 @@ async function find(t: Session, topicId: string): Promise<void> {
   const odd = [`g:${topicId}:x`, `g:${topicId}:0:`, `g:${topicId}:2147483648`, `g:${ZERO_ID}:0`]
   for (const version of versionsOf(ApiKey.FindCoordinator).slice(1)) {
     for (const key of version < 4 ? [keys[0]!, 'g'] : []) {
-      await t.request('share', ApiKey.FindCoordinator, version, { key, keyType: SHARE })
+      await t.request('share [INVALID_REQUEST]', ApiKey.FindCoordinator, version, {
+        key,
+        keyType: SHARE,
+      })
     }
     if (version < 4) continue
     const body = { keyType: SHARE, coordinatorKeys: [...keys, ...wrong, ...odd] }
@@ -135,8 +138,8 @@ async function prepareShares(t: Session, topicId: string): Promise<void> {
 
 async function lifecycle(share: ShareStateClient): Promise<void> {
   await share.summary('uninitialized')
-  await share.read('uninitialized')
-  await share.write('uninitialized', [batch(0, 1, 2)])
+  await share.read('uninitialized [INVALID_REQUEST]')
+  await share.write('uninitialized [INVALID_REQUEST]', [batch(0, 1, 2)])
   await share.remove('uninitialized')
   await share.initialize('initial state')
   await share.summary('initialized')
@@ -154,7 +157,7 @@ async function lifecycle(share: ShareStateClient): Promise<void> {
   await share.summary('reinitialized')
   await share.remove('delete')
   await share.remove('deleted again')
-  await share.read('after the deletion')
+  await share.read('after the deletion [INVALID_REQUEST]')
   await share.summary('after the deletion')
   await share.initialize('recreated', 0, 7)
   await share.read('recreated')
@@ -164,25 +167,37 @@ async function epochs(share: ShareStateClient): Promise<void> {
   await share.initialize('initial state', 3)
   await share.read('a leader', 5)
   await share.summary('a leader')
-  await share.read('an earlier leader', 4)
-  await share.read('without an epoch', -1)
-  await share.write('an earlier leader', [], { stateEpoch: 3, leaderEpoch: 4 })
+  await share.read('an earlier leader [FENCED_LEADER_EPOCH]', 4)
+  await share.read('without an epoch [INVALID_REQUEST]', -1)
+  await share.write('an earlier leader [FENCED_LEADER_EPOCH]', [], {
+    stateEpoch: 3,
+    leaderEpoch: 4,
+  })
   await share.write('a later leader', [batch(0, 0, 2)], { stateEpoch: 3, leaderEpoch: 9 })
   await share.read('the same leader', 5)
-  await share.write('an earlier state epoch', [], { stateEpoch: 2, leaderEpoch: 5 })
-  await share.write('both epochs earlier', [], { stateEpoch: 2, leaderEpoch: 4 })
+  await share.write('an earlier state epoch [FENCED_STATE_EPOCH]', [], {
+    stateEpoch: 2,
+    leaderEpoch: 5,
+  })
+  await share.write('both epochs earlier [FENCED_LEADER_EPOCH]', [], {
+    stateEpoch: 2,
+    leaderEpoch: 4,
+  })
   await share.write('a later state epoch', [batch(1, 1, 2)], { stateEpoch: 4, leaderEpoch: 5 })
-  await share.write('without epochs', [batch(2, 2, 2)], { stateEpoch: -1, leaderEpoch: -1 })
+  await share.write('without epochs [INVALID_REQUEST]', [batch(2, 2, 2)], {
+    stateEpoch: -1,
+    leaderEpoch: -1,
+  })
   await share.read('the next leader', 6)
-  await share.initialize('earlier', 2)
+  await share.initialize('earlier [FENCED_STATE_EPOCH]', 2)
   await share.initialize('the same', 3, 5)
   await share.summary('the same')
-  await share.read('an earlier leader after reinitialization', 5)
+  await share.read('an earlier leader after reinitialization [FENCED_LEADER_EPOCH]', 5)
   await share.write('the leader after reinitialization', [], { stateEpoch: 3, leaderEpoch: 6 })
   await share.summary('written')
-  await share.initialize('without an epoch', -1, 6)
+  await share.initialize('without an epoch [INVALID_REQUEST]', -1, 6)
   await share.read('without an epoch', 6)
-  await share.write('an earlier state epoch after reinitialization', [], {
+  await share.write('an earlier state epoch after reinitialization [FENCED_STATE_EPOCH]', [], {
     stateEpoch: 2,
     leaderEpoch: 6,
   })
@@ -216,9 +231,9 @@ async function batches(share: ShareStateClient): Promise<void> {
 
 async function invalid(share: ShareStateClient): Promise<void> {
   for (const [label, wrong] of [
-    ['a negative partition', share.at(-1)],
-    ['an unknown partition', share.at(3)],
-    ['no topic', new ShareStateClient(share.t, share.groupId, ZERO_ID, share.version)],
+    ['a negative partition [INVALID_REQUEST]', share.at(-1)],
+    ['an unknown partition [ANY_ERROR]', share.at(3)],
+    ['no topic [ANY_ERROR]', new ShareStateClient(share.t, share.groupId, ZERO_ID, share.version)],
     ['no group', new ShareStateClient(share.t, '', share.topicId, share.version)],
   ] as const) {
     await wrong.initialize(label)
@@ -273,7 +288,7 @@ async function deletedTopic(t: Session): Promise<void> {
   await t.requestUnrecorded(ApiKey.ReadShareGroupStateSummary, 0, body, {
     until: ({ results }) => results[0].partitions[0].errorCode !== 0,
   })
-  await share.initialize('deleted', 4)
-  await share.remove('deleted')
-  await share.summary('deleted')
+  await share.initialize('deleted [UNKNOWN_TOPIC_OR_PARTITION]', 4)
+  await share.remove('deleted [UNKNOWN_TOPIC_OR_PARTITION]')
+  await share.summary('deleted [UNKNOWN_TOPIC_OR_PARTITION]')
 }

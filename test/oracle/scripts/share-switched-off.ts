@@ -40,7 +40,9 @@ export const shareSwitchedOff: Script = {
 
 async function request(t: Session, api: ApiName, body: object): Promise<void> {
   for (const version of versionsOf(ApiKey[api])) {
-    await t.request('share groups disabled', ApiKey[api], version, body, { unordered: true })
+    await t.request('share groups disabled [UNSUPPORTED_VERSION]', ApiKey[api], version, body, {
+      unordered: true,
+    })
   }
 }
 

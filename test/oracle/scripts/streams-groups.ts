@@ -70,34 +70,40 @@ async function invalidRequests(t: Session): Promise<void> {
     topology: { epoch: 0, subtopologies: [subtopology('0', { sourceTopics: ['six'], ...more })] },
   })
   const cases: Record<string, object> = {
-    'no group': { groupId: '' },
-    'no member': { memberId: '' },
-    'an empty rack': { rackId: '' },
-    'an empty instance': { instanceId: '' },
+    'no group [INVALID_REQUEST]': { groupId: '' },
+    'no member [INVALID_REQUEST]': { memberId: '' },
+    'an empty rack [INVALID_REQUEST]': { rackId: '' },
+    'an empty instance [INVALID_REQUEST]': { instanceId: '' },
     static: { instanceId: 'i' },
-    'no rebalance timeout': { rebalanceTimeoutMs: -1 },
-    'no topology': { topology: null },
-    'active tasks when joining': { activeTasks: tasks },
-    'standby tasks when joining': { standbyTasks: tasks },
-    'warm-up tasks when joining': { warmupTasks: tasks },
-    'no lists of tasks': { activeTasks: null, standbyTasks: null, warmupTasks: null },
-    'no list of standby tasks': { standbyTasks: null },
+    'no rebalance timeout [INVALID_REQUEST]': { rebalanceTimeoutMs: -1 },
+    'no topology [INVALID_REQUEST]': { topology: null },
+    'active tasks when joining [INVALID_REQUEST]': { activeTasks: tasks },
+    'standby tasks when joining [INVALID_REQUEST]': { standbyTasks: tasks },
+    'warm-up tasks when joining [INVALID_REQUEST]': { warmupTasks: tasks },
+    'no lists of tasks [INVALID_REQUEST]': {
+      activeTasks: null,
+      standbyTasks: null,
+      warmupTasks: null,
+    },
+    'no list of standby tasks [INVALID_REQUEST]': { standbyTasks: null },
     'task offsets': { taskOffsets: [] },
     'task end offsets': { taskEndOffsets: [] },
-    'a temporary leave': { memberEpoch: -2, topology: null },
-    'an invalid epoch': { memberEpoch: -3, topology: null },
-    'a topology after joining': { memberEpoch: 1 },
-    'an unknown group': { memberEpoch: 1, topology: null },
-    'leaves an unknown group': { memberEpoch: -1, topology: null },
-    'a regular expression': withSubtopology({ sourceTopicRegex: ['s.*'] }),
-    'a changelog with partitions': withSubtopology({
+    'a temporary leave [INVALID_REQUEST]': { memberEpoch: -2, topology: null },
+    'an invalid epoch [INVALID_REQUEST]': { memberEpoch: -3, topology: null },
+    'a topology after joining [INVALID_REQUEST]': { memberEpoch: 1 },
+    'an unknown group [GROUP_ID_NOT_FOUND]': { memberEpoch: 1, topology: null },
+    'leaves an unknown group [GROUP_ID_NOT_FOUND]': { memberEpoch: -1, topology: null },
+    'a regular expression [INVALID_REQUEST]': withSubtopology({ sourceTopicRegex: ['s.*'] }),
+    'a changelog with partitions [STREAMS_INVALID_TOPOLOGY]': withSubtopology({
       stateChangelogTopics: [{ name: 'c', partitions: 3, replicationFactor: 1, topicConfigs: [] }],
     }),
-    'an invalid topic name': withSubtopology({ sourceTopics: ['a b'] }),
-    'a topology without an epoch': { topology: { epoch: -1, subtopologies: [] } },
+    'an invalid topic name [STREAMS_INVALID_TOPOLOGY]': withSubtopology({ sourceTopics: ['a b'] }),
+    'a topology without an epoch [ANY_ERROR]': { topology: { epoch: -1, subtopologies: [] } },
     'an empty topology': { topology: { epoch: 0, subtopologies: [] } },
-    'a subtopology that reads nothing': withSubtopology({ sourceTopics: [] }),
-    'duplicate subtopology ids': {
+    'a subtopology that reads nothing [STREAMS_INVALID_TOPOLOGY]': withSubtopology({
+      sourceTopics: [],
+    }),
+    'duplicate subtopology ids [ANY_ERROR]': {
       topology: {
         epoch: 0,
         subtopologies: ['six', 'two'].map((topic) => subtopology('0', { sourceTopics: [topic] })),
@@ -108,7 +114,7 @@ async function invalidRequests(t: Session): Promise<void> {
     const body = streamsBody(`refused-${at}`, 'a', { topology, ...more })
     await t.request(label, ApiKey.StreamsGroupHeartbeat, 0, body, { unordered: true })
   }
-  await describeStreams(t, 'an unknown group', UNKNOWN_ID)
+  await describeStreams(t, 'an unknown group [GROUP_ID_NOT_FOUND]', UNKNOWN_ID)
 }
 
 /** Four members join one by one, a fifth is rejected, and then all leave. */
@@ -130,7 +136,9 @@ async function upToFour(t: Session): Promise<void> {
     await settleStreams(`after ${each}`, ...members)
     await describeStreams(t, `${each} settled`, groupId)
   }
-  await new StreamsMember(t, groupId, 'e', { topology }).join('exceeds the group size')
+  await new StreamsMember(t, groupId, 'e', { topology }).join(
+    'exceeds the group size [GROUP_MAX_SIZE_REACHED]',
+  )
   for (const at of [1, 0, 1, 0]) {
     const [gone] = members.splice(at, 1)
     await gone!.leave('leaves')
@@ -195,21 +203,31 @@ async function epochs(t: Session): Promise<void> {
   await describeStreams(t, 'a is revoking', groupId)
   await a.acknowledge('acknowledges the revocation')
   await describeStreams(t, 'a has revoked', groupId)
-  await a.heartbeat('sends the previous epoch', { memberEpoch: before })
-  await a.heartbeat('sends the previous epoch and its tasks', { memberEpoch: before, ...a.tasks })
-  await a.heartbeat('sends a future epoch', { memberEpoch: 99 })
+  await a.heartbeat('sends the previous epoch [FENCED_MEMBER_EPOCH]', { memberEpoch: before })
+  await a.heartbeat('sends the previous epoch and its tasks [NONE]', {
+    memberEpoch: before,
+    ...a.tasks,
+  })
+  await a.heartbeat('sends a future epoch [FENCED_MEMBER_EPOCH]', { memberEpoch: 99 })
   await a.heartbeat("reports another member's task", tasks('0', 5), resendsTasks)
-  await a.heartbeat('reports an unknown task', tasks('0', 6))
-  await a.heartbeat('reports a task of an unknown subtopology', tasks('1', 0))
+  await a.heartbeat('reports an unknown task [INVALID_REQUEST]', tasks('0', 6))
+  await a.heartbeat('reports a task of an unknown subtopology [INVALID_REQUEST]', tasks('1', 0))
   await b.heartbeat('gets the rest')
   await b.heartbeat('missed its assignment', tasks('0'), resendsTasks)
   await b.join('joins again')
   await b.acknowledge('owns the rest')
-  await new StreamsMember(t, groupId, 'c', {}).heartbeat('heartbeats as a non-member', {
-    memberEpoch: 1,
+  await new StreamsMember(t, groupId, 'c', {}).heartbeat(
+    'heartbeats as a non-member [UNKNOWN_MEMBER_ID]',
+    {
+      memberEpoch: 1,
+    },
+  )
+  await b.join('rejoins with another topology [INVALID_REQUEST]', {
+    topology: statelessTopology('two'),
   })
-  await b.join('rejoins with another topology', { topology: statelessTopology('two') })
-  await b.join('rejoins with a newer topology', { topology: { ...topology, epoch: 1 } })
+  await b.join('rejoins with a newer topology [INVALID_REQUEST]', {
+    topology: { ...topology, epoch: 1 },
+  })
   await b.join('rejoins with another process id and tags', {
     processId: 'another',
     clientTags: [{ key: 'k', value: 'v' }],
@@ -290,7 +308,7 @@ async function rebalanceTimeout(t: Session): Promise<void> {
   await b.join('joins')
   await a.heartbeat('receives a revocation')
   await a.heartbeat(
-    'exceeds the rebalance timeout',
+    'exceeds the rebalance timeout [UNKNOWN_MEMBER_ID]',
     {},
     { until: ({ errorCode }) => errorCode !== 0 },
   )
@@ -310,7 +328,7 @@ async function sessionTimeout(t: Session): Promise<void> {
   await describeStreams(t, 'after the session timeout', groupId, {
     until: ({ groups }) => groups[0].members.length === 0,
   })
-  await a.heartbeat('heartbeats again')
+  await a.heartbeat('heartbeats again [UNKNOWN_MEMBER_ID]')
 }
 
 /** The initial rebalance delay, and the minimum interval between assignments. */
@@ -336,8 +354,13 @@ async function otherProtocols(t: Session): Promise<void> {
   const groupId = 'others'
   const a = new StreamsMember(t, groupId, 'a', { topology: statelessTopology('two') })
   await a.join('joins')
-  await t.request('a classic member', ApiKey.JoinGroup, 9, joinBody(groupId))
-  await t.request('a consumer', ApiKey.ConsumerGroupHeartbeat, 1, {
+  await t.request(
+    'a classic member [INCONSISTENT_GROUP_PROTOCOL]',
+    ApiKey.JoinGroup,
+    9,
+    joinBody(groupId),
+  )
+  await t.request('a consumer [GROUP_ID_NOT_FOUND]', ApiKey.ConsumerGroupHeartbeat, 1, {
     groupId,
     memberId: 'c',
     memberEpoch: 0,
@@ -346,9 +369,14 @@ async function otherProtocols(t: Session): Promise<void> {
     topicPartitions: [],
   })
   const requested = { groups: [groupId], includeAuthorizedOperations: false }
-  await t.request('as a classic group', ApiKey.DescribeGroups, 6, requested)
+  await t.request('as a classic group [GROUP_ID_NOT_FOUND]', ApiKey.DescribeGroups, 6, requested)
   const groupIds = { groupIds: [groupId], includeAuthorizedOperations: false }
-  await t.request('as a consumer group', ApiKey.ConsumerGroupDescribe, 1, groupIds)
+  await t.request(
+    'as a consumer group [GROUP_ID_NOT_FOUND]',
+    ApiKey.ConsumerGroupDescribe,
+    1,
+    groupIds,
+  )
   const types = { statesFilter: [], typesFilter: ['Streams'] }
   await t.request('all groups', ApiKey.ListGroups, 5, types, { unordered: true })
   const consumer = streamsBody('consumers', 'a', { topology: statelessTopology('two') })
@@ -360,8 +388,13 @@ async function otherProtocols(t: Session): Promise<void> {
     subscribedTopicNames: ['two'],
     topicPartitions: [],
   })
-  await t.request('in a consumer group', ApiKey.StreamsGroupHeartbeat, 0, consumer)
-  await describeStreams(t, 'a consumer group', 'consumers')
+  await t.request(
+    'in a consumer group [GROUP_ID_NOT_FOUND]',
+    ApiKey.StreamsGroupHeartbeat,
+    0,
+    consumer,
+  )
+  await describeStreams(t, 'a consumer group [GROUP_ID_NOT_FOUND]', 'consumers')
   await commits(t, a)
 }
 
@@ -381,24 +414,29 @@ async function commits(t: Session, a: StreamsMember): Promise<void> {
       requireStable: false,
     })
   await commit('a member', 'a', a.memberEpoch)
-  await commit('a member at the previous epoch', 'a', a.memberEpoch - 1)
-  await commit('a member at a future epoch', 'a', a.memberEpoch + 1)
-  await commit('no member', 'x', 1)
-  await commit('a simple consumer', '', -1)
+  await commit('a member at the previous epoch [STALE_MEMBER_EPOCH]', 'a', a.memberEpoch - 1)
+  await commit('a member at a future epoch [STALE_MEMBER_EPOCH]', 'a', a.memberEpoch + 1)
+  await commit('no member [UNKNOWN_MEMBER_ID]', 'x', 1)
+  await commit('a simple consumer [UNKNOWN_MEMBER_ID]', '', -1)
   await fetch('a member', 'a', a.memberEpoch)
-  await fetch('a member at the previous epoch', 'a', a.memberEpoch - 1)
-  await fetch('no member', 'x', 1)
+  await fetch('a member at the previous epoch [STALE_MEMBER_EPOCH]', 'a', a.memberEpoch - 1)
+  await fetch('no member [UNKNOWN_MEMBER_ID]', 'x', 1)
   await fetch('a simple consumer', null, -1)
   const topics = [{ name: 'two', partitions: [{ partitionIndex: 0 }] }]
-  await t.request('a source topic', ApiKey.OffsetDelete, 0, { groupId, topics })
+  await t.request('a source topic [GROUP_SUBSCRIBED_TO_TOPIC]', ApiKey.OffsetDelete, 0, {
+    groupId,
+    topics,
+  })
 }
 
 async function deletion(t: Session): Promise<void> {
   const a = new StreamsMember(t, 'deletion', 'a', { topology: statelessTopology('two') })
   await a.join('joins')
-  await t.request('with members', ApiKey.DeleteGroups, 2, { groupsNames: ['deletion'] })
+  await t.request('with members [NON_EMPTY_GROUP]', ApiKey.DeleteGroups, 2, {
+    groupsNames: ['deletion'],
+  })
   await a.leave('leaves')
   await describeStreams(t, 'empty', 'deletion')
   await t.request('empty', ApiKey.DeleteGroups, 2, { groupsNames: ['deletion'] })
-  await describeStreams(t, 'deleted', 'deletion')
+  await describeStreams(t, 'deleted [GROUP_ID_NOT_FOUND]', 'deletion')
 }

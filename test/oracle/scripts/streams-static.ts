@@ -56,7 +56,7 @@ async function restarts(t: Session): Promise<void> {
   for (const member of members) await member.join('joins')
   await settleStreams('four', ...members)
   const [a, b] = members as [StreamsMember, StreamsMember]
-  await instance('e', 'instance-e').join('exceeds the group size')
+  await instance('e', 'instance-e').join('exceeds the group size [GROUP_MAX_SIZE_REACHED]')
   const successor = instance('a2', 'instance-a', 2)
   await a.heartbeat('pauses', { memberEpoch: LEAVE_STATIC })
   await describeStreams(t, 'paused', 'static', {}, 1)
@@ -80,10 +80,14 @@ async function conflicts(t: Session): Promise<void> {
   const a = instance('a', 'instance-a')
   await a.join('joins')
   await instance('b', 'instance-b').join('joins')
-  await instance('a2', 'instance-a').join('joins while the instance id is in use')
-  await a.heartbeat('has an unknown instance', { instanceId: UNKNOWN_ID })
-  await a.heartbeat("sends another member's instance id", { instanceId: 'instance-b' })
-  await a.heartbeat('leaves with an unknown instance', {
+  await instance('a2', 'instance-a').join(
+    'joins while the instance id is in use [UNRELEASED_INSTANCE_ID]',
+  )
+  await a.heartbeat('has an unknown instance [UNKNOWN_MEMBER_ID]', { instanceId: UNKNOWN_ID })
+  await a.heartbeat("sends another member's instance id [FENCED_INSTANCE_ID]", {
+    instanceId: 'instance-b',
+  })
+  await a.heartbeat('leaves with an unknown instance [UNKNOWN_MEMBER_ID]', {
     instanceId: UNKNOWN_ID,
     memberEpoch: LEAVE,
   })
@@ -103,7 +107,7 @@ async function offsets(t: Session): Promise<void> {
   await a.join('joins', { taskOffsets: [at(1, 1)] })
   await a.heartbeat('reports', { taskOffsets: [at(3, 9), at(0, 7), at(9, 1, 'unknown')] })
   await a.heartbeat('reports end offsets', { taskEndOffsets: [at(0, 8)] })
-  await a.heartbeat('reports a task twice', { taskOffsets: [at(1, 1), at(1, 2)] })
+  await a.heartbeat('reports a task twice [INVALID_REQUEST]', { taskOffsets: [at(1, 1), at(1, 2)] })
   const warmupTasks = [{ subtopologyId: '0', partitions: [1] }]
   await a.heartbeat(
     'has a warm-up task',
@@ -135,12 +139,17 @@ async function descriptions(t: Session): Promise<void> {
   const described = { ...requested, includeTopologyDescription: true }
   await t.request('descriptions', ApiKey.StreamsGroupDescribe, 1, described, { unordered: true })
   for (const groupId of ['tags', UNKNOWN_ID, '']) {
-    await t.request(`group '${groupId}'`, ApiKey.StreamsGroupTopologyDescriptionUpdate, 0, {
-      groupId,
-      memberId: 'a',
-      topologyEpoch: 0,
-      topologyDescription: { subtopologies: [], globalStores: [] },
-    })
+    await t.request(
+      `group '${groupId}' [UNSUPPORTED_VERSION]`,
+      ApiKey.StreamsGroupTopologyDescriptionUpdate,
+      0,
+      {
+        groupId,
+        memberId: 'a',
+        topologyEpoch: 0,
+        topologyDescription: { subtopologies: [], globalStores: [] },
+      },
+    )
   }
 }
 

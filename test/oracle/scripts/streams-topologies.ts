@@ -115,10 +115,10 @@ async function missingSources(t: Session): Promise<void> {
 
 /** Topologies whose partition counts conflict or cannot be derived. */
 async function partitionMismatches(t: Session): Promise<void> {
-  const request = async (groupId: string, subtopologies: object[]) => {
+  const request = async (groupId: string, subtopologies: object[], expected = 'NONE') => {
     const member = new StreamsMember(t, groupId, 'a', { topology: { epoch: 0, subtopologies } })
-    await member.join('joins')
-    await member.heartbeat('heartbeats again')
+    await member.join(`joins [${expected}]`)
+    if (expected === 'NONE') await member.heartbeat('heartbeats again')
     await describeStreams(t, groupId, groupId)
   }
   await request('unequal-sources', [
@@ -142,19 +142,25 @@ async function partitionMismatches(t: Session): Promise<void> {
       copartitionGroups: [copartitioned([], [0, 1])],
     }),
   ])
-  await request('unknown-source', [
-    subtopology('0', { repartitionSourceTopics: [internalTopic('from-nowhere')] }),
-  ])
-  await request('in-a-circle', [
-    subtopology('0', {
-      repartitionSourceTopics: [internalTopic('left')],
-      repartitionSinkTopics: ['right'],
-    }),
-    subtopology('1', {
-      repartitionSourceTopics: [internalTopic('right')],
-      repartitionSinkTopics: ['left'],
-    }),
-  ])
+  await request(
+    'unknown-source',
+    [subtopology('0', { repartitionSourceTopics: [internalTopic('from-nowhere')] })],
+    'STREAMS_INVALID_TOPOLOGY',
+  )
+  await request(
+    'in-a-circle',
+    [
+      subtopology('0', {
+        repartitionSourceTopics: [internalTopic('left')],
+        repartitionSinkTopics: ['right'],
+      }),
+      subtopology('1', {
+        repartitionSourceTopics: [internalTopic('right')],
+        repartitionSinkTopics: ['left'],
+      }),
+    ],
+    'STREAMS_INVALID_TOPOLOGY',
+  )
 }
 
 /** A source topic that is expanded, deleted and recreated. */

@@ -19,8 +19,13 @@ export const topicRules: Script = {
       await alterConfigs(t, validateOnly)
     }
     const metadata = { topics: [{ name: 'automatic' }], allowAutoTopicCreation: true }
-    await t.request('automatic creation', ApiKey.Metadata, 12, metadata)
-    await t.request('no policy applies', ApiKey.CreatePartitions, 3, {
+    await t.request(
+      'automatic creation [UNKNOWN_TOPIC_OR_PARTITION]',
+      ApiKey.Metadata,
+      12,
+      metadata,
+    )
+    await t.request('no policy applies [NONE]', ApiKey.CreatePartitions, 3, {
       topics: [{ name: EXISTING, count: 3, assignments: null }],
       timeoutMs: 10_000,
       validateOnly: false,
@@ -43,7 +48,12 @@ export const replicationRule: Script = {
     ]
     for (const version of versionsOf(ApiKey.CreateTopics)) {
       const body = { topics, timeoutMs: 10_000, validateOnly: false }
-      await t.request('replication factors', ApiKey.CreateTopics, version, body)
+      await t.request(
+        'replication factors [INVALID_REPLICATION_FACTOR and POLICY_VIOLATION]',
+        ApiKey.CreateTopics,
+        version,
+        body,
+      )
     }
   },
 }

@@ -56,8 +56,8 @@ async function describe(t: Session): Promise<void> {
     t.request(label, ApiKey.DescribeTransactions, 0, { transactionalIds }, { unordered: true })
   await request('every state', ['empty', 'ongoing one', 'committed', 'aborted', 'newer'])
   await request('one', ['empty'])
-  await request('one unknown', [UNKNOWN_ID, 'empty'])
-  await request('an empty id', [''])
+  await request('one unknown [TRANSACTIONAL_ID_NOT_FOUND]', [UNKNOWN_ID, 'empty'])
+  await request('an empty id [INVALID_REQUEST]', [''])
   await request('a duplicate entry', ['empty', 'empty'])
   await request('none', [])
 }
@@ -106,7 +106,7 @@ async function list(t: Session, version: number, ids: readonly number[]): Promis
   for (const transactionalIdPattern of [...patterns, ...odd]) {
     await request(`pattern ${transactionalIdPattern}`, { transactionalIdPattern })
   }
-  await request('an invalid pattern and an unknown state', {
+  await request('an invalid pattern and an unknown state [INVALID_REGULAR_EXPRESSION]', {
     transactionalIdPattern: '(',
     stateFilters: ['no'],
   })

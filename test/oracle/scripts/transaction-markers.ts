@@ -3,6 +3,7 @@ import { fetchBody } from '../../support/requests/fetch-requests.js'
 import {
   batchOf,
   createTopic,
+  ONE_SEGMENT,
   prepareEveryGroup,
   prepareTransactions,
   produceTo,
@@ -72,7 +73,7 @@ const describeBody = (name: string, partitionIndexes: number[]): object => ({
 
 async function markers(t: Session, version: number): Promise<void> {
   const name = topicName('marked', version)
-  const topic = { name, topicId: await createTopic(t, name, 3) }
+  const topic = { name, topicId: await createTopic(t, name, 3, ONE_SEGMENT) }
   const producer = await initProducer(t, name)
   await begin(t, topic, producer)
   const request = (label: string, ...all: readonly Marker[]) =>
@@ -90,14 +91,14 @@ async function markers(t: Session, version: number): Promise<void> {
   await describeProducers('both ended')
   await request('a newer epoch', { ...atEpoch(producer, 5), ...to(0) })
   await describeProducers('a newer epoch')
-  await request('an older epoch', { ...atEpoch(producer, 3), ...to(0) })
+  await request('an older epoch [INVALID_PRODUCER_EPOCH]', { ...atEpoch(producer, 3), ...to(0) })
   await request('a newer coordinator', {
     ...atEpoch(producer, 5),
     coordinatorEpoch: 4,
     ...to(0),
   })
   await describeProducers('a newer coordinator')
-  await request('an older coordinator', {
+  await request('an older coordinator [TRANSACTION_COORDINATOR_FENCED]', {
     ...atEpoch(producer, 5),
     coordinatorEpoch: 3,
     ...to(0),
@@ -116,7 +117,7 @@ async function markers(t: Session, version: number): Promise<void> {
 async function markersAgain(t: Session, version: number): Promise<void> {
   for (const committed of [true, false]) {
     const name = topicName(committed ? 'again-commit' : 'again-abort', version)
-    const topic = { name, topicId: await createTopic(t, name, 2) }
+    const topic = { name, topicId: await createTopic(t, name, 2, ONE_SEGMENT) }
     const producer = await initProducer(t, name)
     await begin(t, topic, producer)
     const to = { topics: [{ name, partitionIndexes: [1] }] }
@@ -142,28 +143,42 @@ async function invalidRequests(t: Session, version: number): Promise<void> {
   const to = (name: string, ...partitionIndexes: number[]) => ({
     topics: [{ name, partitionIndexes }],
   })
-  await request('to an unknown partition', { ...producer, ...to(name, 9) })
-  await request('to an unknown topic', { ...producer, ...to(`${name}-no`, 0) })
-  await request('to a bad topic', { ...producer, ...to('a b', 0) })
-  await request('to one known and one unknown', { ...producer, ...to(name, 0, 9) })
+  await request('to an unknown partition [UNKNOWN_TOPIC_OR_PARTITION]', {
+    ...producer,
+    ...to(name, 9),
+  })
+  await request('to an unknown topic [UNKNOWN_TOPIC_OR_PARTITION]', {
+    ...producer,
+    ...to(`${name}-no`, 0),
+  })
+  await request('to a bad topic [UNKNOWN_TOPIC_OR_PARTITION]', { ...producer, ...to('a b', 0) })
+  await request('to one known and one unknown [UNKNOWN_TOPIC_OR_PARTITION]', {
+    ...producer,
+    ...to(name, 0, 9),
+  })
   await request('to no partition', { ...producer, ...to(name) })
   await request('to no topic', { ...producer, topics: [] })
   await request('to the transaction state topic', { ...producer, ...to('__transaction_state', 0) })
-  await request('a negative epoch', { ...atEpoch(producer, -1), ...to(name, 1) })
-  await request('a negative producer id', { producerId: -1, producerEpoch: 0, ...to(name, 1) })
+  await request('a negative epoch [ANY_ERROR]', { ...atEpoch(producer, -1), ...to(name, 1) })
+  await request('a negative producer id [ANY_ERROR]', {
+    producerId: -1,
+    producerEpoch: 0,
+    ...to(name, 1),
+  })
   await request('a negative coordinator epoch', {
     ...producer,
     coordinatorEpoch: -1,
     ...to(name, 1),
   })
+  const stale = await initProducer(t, `${name}-other`)
   const other = await initProducer(t, `${name}-other`)
   await begin(t, topic, other)
   const both = { transactionResult: true, ...to(name, 0, 1) }
   await request('two producers', { ...producer, ...both }, { ...other, ...both })
   await request(
-    'two producers, one with a stale epoch',
+    'two producers, one with a stale epoch [INVALID_PRODUCER_EPOCH]',
     { ...producer, ...both },
-    { ...atEpoch(other, -1), ...both },
+    { ...stale, ...both },
   )
   await t.request('final state', ApiKey.DescribeProducers, 0, describeBody(name, [0, 1]), {
     unordered: true,
@@ -245,10 +260,10 @@ async function producers(t: Session): Promise<void> {
   await addPartitions(t, producer, [{ name, partitions: [2] }])
   await endTransaction(t, producer, true)
   await request('a transaction without records', describeBody(name, [0, 1, 2]))
-  await request('an unknown partition', describeBody(name, [0, 9, -1]))
-  await request('an unknown topic', describeBody('producers-no', [0]))
-  await request('a bad topic', describeBody('a b', [0]))
-  await request('an empty topic', describeBody('', [0]))
+  await request('an unknown partition [UNKNOWN_TOPIC_OR_PARTITION]', describeBody(name, [0, 9, -1]))
+  await request('an unknown topic [UNKNOWN_TOPIC_OR_PARTITION]', describeBody('producers-no', [0]))
+  await request('a bad topic [INVALID_TOPIC_EXCEPTION]', describeBody('a b', [0]))
+  await request('an empty topic [INVALID_TOPIC_EXCEPTION]', describeBody('', [0]))
   await request('no partition', describeBody(name, []))
   await request('an empty request', { topics: [] })
 }

@@ -6,7 +6,7 @@ import {
   UNKNOWN_ID,
   withTopicIds,
 } from '../../support/requests/fixtures.js'
-import { join, syncBody } from '../../support/requests/group-requests.js'
+import { join, joinBody, syncBody } from '../../support/requests/group-requests.js'
 import type { Session } from '../../support/requests/session.js'
 import {
   atEpoch,
@@ -29,7 +29,9 @@ export const transactionOffsets: Script = {
     for (const version of versionsOf(ApiKey.TxnOffsetCommit)) await asMember(t, version)
     for (const version of versionsOf(ApiKey.OffsetFetch)) await pending(t, version, topicId)
     await concurrentCommits(t)
-    await deletedMeanwhile(t)
+    await fencedInstance(t)
+    await offsetDeleted(t)
+    await groupDeleted(t)
   },
 }
 
@@ -85,55 +87,87 @@ async function commit(t: Session, version: number): Promise<void> {
       withTopicIds(t, commitBody(version, { ...producer, ...more }, groupId, partitions, more)),
     )
   const one = [{ partitionIndex: 0, committedOffset: 5n }]
-  await request('not added', one)
+  // The broker verifies the transactional id only until the transaction's first commit succeeds.
+  await request('an unknown transactional id [INVALID_PRODUCER_ID_MAPPING]', one, {
+    transactionalId: UNKNOWN_ID,
+  })
+  await request('an empty transactional id [INVALID_REQUEST]', one, { transactionalId: '' })
+  await request('not added [INVALID_TXN_STATE, v4+ TRANSACTION_ABORTABLE, v5+ NONE]', one)
   if (version < 5) await addGroup(t, producer, groupId)
   await request('one', one)
   await request('more', [
     { partitionIndex: 1, committedOffset: 2n ** 40n, committedMetadata: null },
     { partitionIndex: 0, committedOffset: 6n },
   ])
-  await request('an unknown partition', [{ partitionIndex: 9, committedOffset: 1n }])
+  await request('an unknown partition [UNKNOWN_TOPIC_OR_PARTITION]', [
+    { partitionIndex: 9, committedOffset: 1n },
+  ])
   const elsewhere = [{ name: 'no', partitions: [{ ...one[0], committedMetadata: '' }] }]
-  await request('an unknown topic', [], { topics: elsewhere })
-  await request('too much metadata', [{ ...one[0]!, committedMetadata: 'x'.repeat(5000) }])
+  await request('an unknown topic [UNKNOWN_TOPIC_OR_PARTITION, v6+ UNKNOWN_TOPIC_ID]', [], {
+    topics: elsewhere,
+  })
+  await request('too much metadata [OFFSET_METADATA_TOO_LARGE]', [
+    { ...one[0]!, committedMetadata: 'x'.repeat(5000) },
+  ])
   await request('a negative offset', [{ partitionIndex: 2, committedOffset: -5n }])
   await request('an empty request', [], { topics: [] })
   await request('no partitions', [])
-  await request('an empty group', one, { groupId: '' })
-  await request('a group that was not added', one, { groupId: 'other' })
-  await request('a future epoch', one, { producerEpoch: 77 })
-  await request('a negative epoch', one, { producerEpoch: -1 })
-  await request('another producer', one, { producerId: producer.producerId + 1000 })
-  await request('an unknown transactional id', one, { transactionalId: UNKNOWN_ID })
-  await request('an empty transactional id', one, { transactionalId: '' })
+  await request('an empty group [INVALID_GROUP_ID]', one, { groupId: '' })
+  await request(
+    'a group that was not added [INVALID_TXN_STATE, v4+ TRANSACTION_ABORTABLE, v5+ NONE]',
+    one,
+    { groupId: 'other' },
+  )
+  await request('a future epoch [INVALID_PRODUCER_EPOCH]', one, { producerEpoch: 77 })
+  await request('a negative epoch [INVALID_PRODUCER_EPOCH]', one, { producerEpoch: -1 })
+  await request('another producer [INVALID_PRODUCER_ID_MAPPING]', one, {
+    producerId: producer.producerId + 1000,
+  })
+  await request('an unknown transactional id after a commit [NONE]', one, {
+    transactionalId: UNKNOWN_ID,
+  })
+  await request('an empty transactional id after a commit [NONE]', one, { transactionalId: '' })
   if (version >= 3) {
-    await request('an unknown member', one, { memberId: UNKNOWN_ID, generationId: 1 })
-    await request('a generation without a member', one, { generationId: 1 })
-    await request('an unknown instance', one, {
+    await request('an unknown member [UNKNOWN_MEMBER_ID]', one, {
+      memberId: UNKNOWN_ID,
+      generationId: 1,
+    })
+    await request('a generation without a member [UNKNOWN_MEMBER_ID]', one, { generationId: 1 })
+    await request('an unknown instance [UNKNOWN_MEMBER_ID]', one, {
       groupInstanceId: 'i',
       memberId: 'm',
       generationId: 1,
     })
   }
-  await t.request('pending', ApiKey.OffsetFetch, 8, fetchBody(groupId))
-  await t.request(
-    'pending, without requireStable',
-    ApiKey.OffsetFetch,
-    8,
-    fetchBody(groupId, false),
-  )
+  const groups = [{ groupId, topics: [{ name: 'consumed', partitionIndexes: [0] }] }]
+  await t.request('pending [UNSTABLE_OFFSET_COMMIT]', ApiKey.OffsetFetch, 8, {
+    groups,
+    requireStable: true,
+  })
+  await t.request('pending, all topics [NONE]', ApiKey.OffsetFetch, 8, fetchBody(groupId))
+  await t.request('pending, without requireStable', ApiKey.OffsetFetch, 8, {
+    groups,
+    requireStable: false,
+  })
   const endVersion = version >= 5 ? 5 : 4
   const ended = await t.request('ends', ApiKey.EndTxn, endVersion, { ...producer, committed: true })
   await awaitCompleted(t, producer.transactionalId)
   await t.request('committed', ApiKey.OffsetFetch, 8, fetchBody(groupId), { unordered: true })
-  await request('after the transaction', one)
-  if (version >= 5) producer = producerOf(producer.transactionalId, ended)
-  await request('after the transaction, with the next epoch', [
+  await request(
+    'after the transaction [INVALID_TXN_STATE, v4+ TRANSACTION_ABORTABLE, v5+ INVALID_PRODUCER_EPOCH]',
+    one,
+  )
+  if (version < 5) return
+  producer = producerOf(producer.transactionalId, ended)
+  await request('after the transaction, with the next epoch [NONE]', [
     { partitionIndex: 0, committedOffset: 99n },
   ])
-  await request('with an old epoch', one, atEpoch(producer, producer.producerEpoch - 1))
-  const ongoing = version >= 5
-  if (ongoing) await t.request('aborts', ApiKey.EndTxn, 5, { ...producer, committed: false })
+  await request(
+    'with an old epoch [INVALID_PRODUCER_EPOCH]',
+    one,
+    atEpoch(producer, producer.producerEpoch - 1),
+  )
+  await t.request('aborts', ApiKey.EndTxn, 5, { ...producer, committed: false })
   await awaitCompleted(t, producer.transactionalId)
   await t.request('aborted', ApiKey.OffsetFetch, 8, fetchBody(groupId), { unordered: true })
 }
@@ -161,11 +195,14 @@ async function asMember(t: Session, version: number): Promise<void> {
   await request('without a member')
   if (version < 3) return endTransaction(t, producer, true)
   await request('a member', { memberId, generationId })
-  await request('another generation', { memberId, generationId: generationId + 1 })
-  await request('no generation', { memberId, generationId: -1 })
-  await request('another member', { memberId: UNKNOWN_ID, generationId })
-  await request('no member', { memberId: '', generationId })
-  await request('an instance', { memberId, generationId, groupInstanceId: 'i' })
+  await request('another generation [ILLEGAL_GENERATION]', {
+    memberId,
+    generationId: generationId + 1,
+  })
+  await request('no generation [ILLEGAL_GENERATION]', { memberId, generationId: -1 })
+  await request('another member [UNKNOWN_MEMBER_ID]', { memberId: UNKNOWN_ID, generationId })
+  await request('no member [UNKNOWN_MEMBER_ID]', { memberId: '', generationId })
+  await request('an instance [UNKNOWN_MEMBER_ID]', { memberId, generationId, groupInstanceId: 'i' })
   await endTransaction(t, producer, true)
   await t.request('committed', ApiKey.OffsetFetch, 8, fetchBody(groupId))
 }
@@ -228,7 +265,7 @@ async function concurrentCommits(t: Session): Promise<void> {
   await request('first', a, 10n)
   await request('second', b, 20n)
   await endTransaction(t, b, true)
-  await t.request('one pending', ApiKey.OffsetFetch, 8, fetchBody(groupId))
+  await t.request('one pending [UNSTABLE_OFFSET_COMMIT]', ApiKey.OffsetFetch, 8, fetchBody(groupId))
   await t.request('plain', ApiKey.OffsetCommit, 9, {
     groupId,
     generationIdOrMemberEpoch: -1,
@@ -240,7 +277,12 @@ async function concurrentCommits(t: Session): Promise<void> {
       },
     ],
   })
-  await t.request('plain, one pending', ApiKey.OffsetFetch, 8, fetchBody(groupId))
+  await t.request(
+    'plain, one pending [UNSTABLE_OFFSET_COMMIT]',
+    ApiKey.OffsetFetch,
+    8,
+    fetchBody(groupId),
+  )
   await t.request(
     'plain, one pending, without requireStable',
     ApiKey.OffsetFetch,
@@ -251,20 +293,51 @@ async function concurrentCommits(t: Session): Promise<void> {
   await t.request('the latest commit wins', ApiKey.OffsetFetch, 8, fetchBody(groupId))
 }
 
-/** Describing and deleting a group that has pending offsets. */
-async function deletedMeanwhile(t: Session): Promise<void> {
-  const groupId = 'deleted-meanwhile'
+/** A static member commits after another member has taken over its instance id. */
+async function fencedInstance(t: Session): Promise<void> {
+  const groupId = 'fenced-instance'
+  const instance = { groupInstanceId: 'i' }
+  const joined = await join(t, 9, groupId, instance)
+  await t.request('sync', ApiKey.SyncGroup, 5, syncBody(groupId, joined, instance))
+  await t.request('restarted', ApiKey.JoinGroup, 9, joinBody(groupId, instance))
+  const producer = await initProducer(t, groupId)
+  await addGroup(t, producer, groupId)
+  const member = { ...instance, memberId: joined.memberId, generationId: joined.generationId }
+  const one = [{ partitionIndex: 0, committedOffset: 1n }]
+  for (const version of versionsOf(ApiKey.TxnOffsetCommit).filter((each) => each >= 3)) {
+    const body = withTopicIds(t, commitBody(version, producer, groupId, one, member))
+    await t.request('fenced [FENCED_INSTANCE_ID]', ApiKey.TxnOffsetCommit, version, body)
+  }
+}
+
+/** Commits an offset in a new transaction, and leaves the transaction open. */
+async function commitPending(t: Session, groupId: string): Promise<Producer> {
   const producer = await initProducer(t, groupId)
   await addGroup(t, producer, groupId)
   const one = [{ partitionIndex: 0, committedOffset: 1n }]
   await t.request('commit', ApiKey.TxnOffsetCommit, 3, commitBody(3, producer, groupId, one))
+  return producer
+}
+
+/** Describing a group that has a pending offset, and deleting that offset. */
+async function offsetDeleted(t: Session): Promise<void> {
+  const groupId = 'offset-deleted'
+  const producer = await commitPending(t, groupId)
   await t.request('pending', ApiKey.DescribeGroups, 5, { groups: [groupId] })
   await t.request('pending', ApiKey.OffsetDelete, 0, {
     groupId,
     topics: [{ name: 'consumed', partitions: [{ partitionIndex: 0 }] }],
   })
-  await t.request('pending', ApiKey.DeleteGroups, 2, { groupsNames: [groupId] })
-  await t.request('again', ApiKey.DeleteGroups, 2, { groupsNames: [groupId] })
+  await endTransaction(t, producer, true)
+  await t.request('committed after OffsetDelete', ApiKey.OffsetFetch, 8, fetchBody(groupId))
+}
+
+/** Deleting a group that has a pending offset. */
+async function groupDeleted(t: Session): Promise<void> {
+  const groupId = 'group-deleted'
+  const producer = await commitPending(t, groupId)
+  await t.request('pending [NONE]', ApiKey.DeleteGroups, 2, { groupsNames: [groupId] })
+  await t.request('again [GROUP_ID_NOT_FOUND]', ApiKey.DeleteGroups, 2, { groupsNames: [groupId] })
   await endTransaction(t, producer, true)
   await t.request('committed after the deletion', ApiKey.OffsetFetch, 8, fetchBody(groupId))
   await t.request('final state', ApiKey.DescribeGroups, 5, { groups: [groupId] })

@@ -2,6 +2,7 @@ import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { fetchBody } from '../../support/requests/fetch-requests.js'
 import {
   createTopic,
+  ONE_SEGMENT,
   prepareEveryGroup,
   prepareTransactions,
   WITHOUT_RETENTION,
@@ -100,7 +101,8 @@ function sendLate(t: Session, api: LateApi, version: number, producer: Producer,
     AddPartitionsToTxn: () => addBody(version, producer, added),
     InitProducerId: () => initBody(transactionalId, producer),
   }
-  const label = `late, epoch ${producer.producerEpoch}`
+  const isFenced = producer.producerEpoch === 0 && api !== 'InitProducerId'
+  const label = isFenced ? 'late, epoch 0 [ANY_ERROR]' : `late, epoch ${producer.producerEpoch}`
   return t.request(label, ApiKey[api], version, bodies[api](), onceCompleted)
 }
 
@@ -114,7 +116,7 @@ async function prepare(
   version: number,
   committed: boolean,
 ): Promise<[Producer, Topic]> {
-  const topic = { name, topicId: await createTopic(t, name) }
+  const topic = { name, topicId: await createTopic(t, name, 1, ONE_SEGMENT) }
   await createTopic(t, `${name}-other`)
   const producer = await initProducer(t, name)
   await fence(t, producer, topic)
@@ -159,17 +161,20 @@ async function whilePrepared(
   const filter = { stateFilters: ['PrepareCommit', 'PrepareAbort'], producerIdFilters: [] }
   await t.request('prepared', ApiKey.ListTransactions, 1, filter)
   for (const version of versionsThatDiffer) {
-    await t.request('meanwhile', ApiKey.EndTxn, version, { ...producer, committed })
-    await t.request('meanwhile, the opposite result', ApiKey.EndTxn, version, {
+    await t.request('meanwhile [ANY_ERROR]', ApiKey.EndTxn, version, { ...producer, committed })
+    await t.request('meanwhile, the opposite result [ANY_ERROR]', ApiKey.EndTxn, version, {
       ...producer,
       committed: !committed,
     })
     const next = atEpoch(producer, producer.producerEpoch + 1)
-    await t.request('meanwhile, the next epoch', ApiKey.EndTxn, version, { ...next, committed })
+    await t.request('meanwhile, the next epoch [ANY_ERROR]', ApiKey.EndTxn, version, {
+      ...next,
+      committed,
+    })
   }
   for (const version of [3, 4, 5]) {
     await t.request(
-      'meanwhile',
+      'meanwhile [CONCURRENT_TRANSACTIONS]',
       ApiKey.AddPartitionsToTxn,
       version,
       addBody(version, producer, other),
@@ -178,9 +183,14 @@ async function whilePrepared(
   const added = [{ name: topic.name, partitions: [0] }]
   for (const version of [4, 5]) {
     const transactions = [{ ...producer, verifyOnly: true, topics: added }]
-    await t.request('meanwhile, verified', ApiKey.AddPartitionsToTxn, version, { transactions })
+    await t.request('meanwhile, verified [ANY_ERROR]', ApiKey.AddPartitionsToTxn, version, {
+      transactions,
+    })
   }
-  await t.request('meanwhile', ApiKey.AddOffsetsToTxn, 3, { ...producer, groupId: 'another' })
+  await t.request('meanwhile [CONCURRENT_TRANSACTIONS]', ApiKey.AddOffsetsToTxn, 3, {
+    ...producer,
+    groupId: 'another',
+  })
   for (const version of [11, 12]) {
     for (const [at, target] of [topic, { ...topic, name: `${topic.name}-other` }].entries()) {
       const batch = transactionalBatch(producer, at === 0 ? 2 : 0)
@@ -189,11 +199,21 @@ async function whilePrepared(
     }
   }
   for (const version of [3, 5]) {
-    await t.request('meanwhile', ApiKey.TxnOffsetCommit, version, offsetsBody(producer, id))
+    await t.request(
+      'meanwhile [ANY_ERROR]',
+      ApiKey.TxnOffsetCommit,
+      version,
+      offsetsBody(producer, id),
+    )
   }
   await read(t, 'meanwhile', topic.name)
   for (const version of [0, 3, 5]) {
-    await t.request('meanwhile', ApiKey.InitProducerId, version, initBody(id))
+    await t.request(
+      'meanwhile [CONCURRENT_TRANSACTIONS]',
+      ApiKey.InitProducerId,
+      version,
+      initBody(id),
+    )
   }
   await t.request('still prepared', ApiKey.DescribeTransactions, 0, describeBody(id))
 }
@@ -245,16 +265,32 @@ async function stuckTimeout(t: Session): Promise<void> {
     until: ({ transactionStates }) => transactionStates[0].transactionState !== 'Ongoing',
   }
   await t.request('timed out', ApiKey.DescribeTransactions, 0, describeBody(name), prepared)
-  await t.request('meanwhile', ApiKey.InitProducerId, 5, initBody(name))
-  await t.request('meanwhile', ApiKey.InitProducerId, 5, initBody(name, producer))
-  await t.request('meanwhile', ApiKey.EndTxn, 5, { ...producer, committed: false })
+  await t.request('meanwhile [CONCURRENT_TRANSACTIONS]', ApiKey.InitProducerId, 5, initBody(name))
+  await t.request(
+    'meanwhile [CONCURRENT_TRANSACTIONS]',
+    ApiKey.InitProducerId,
+    5,
+    initBody(name, producer),
+  )
+  await t.request('meanwhile [CONCURRENT_TRANSACTIONS]', ApiKey.EndTxn, 5, {
+    ...producer,
+    committed: false,
+  })
   const again = 'stuck-fenced'
-  const other = { name: again, topicId: await createTopic(t, again) }
+  const other = { name: again, topicId: await createTopic(t, again, 1, ONE_SEGMENT) }
   const fenced = await initProducer(t, again)
   await fence(t, fenced, other)
-  await t.request('fences', ApiKey.InitProducerId, 5, initBody(again))
+  await t.request('fences [CONCURRENT_TRANSACTIONS]', ApiKey.InitProducerId, 5, initBody(again))
   await t.request('fenced', ApiKey.DescribeTransactions, 0, describeBody(again), prepared)
-  await t.request('fences again', ApiKey.InitProducerId, 5, initBody(again))
-  await t.request('fenced', ApiKey.EndTxn, 5, { ...fenced, committed: true })
-  await read(t, 'aborted', again)
+  await t.request(
+    'fences again [CONCURRENT_TRANSACTIONS]',
+    ApiKey.InitProducerId,
+    5,
+    initBody(again),
+  )
+  await t.request('fenced [CONCURRENT_TRANSACTIONS]', ApiKey.EndTxn, 5, {
+    ...fenced,
+    committed: true,
+  })
+  await read(t, 'while the abort is stuck', again)
 }

@@ -4,6 +4,7 @@ import { fetchBody } from '../../support/requests/fetch-requests.js'
 import {
   batchOf,
   createTopic,
+  ONE_SEGMENT,
   prepareEveryGroup,
   prepareTransactions,
   produceTo,
@@ -35,7 +36,7 @@ export const transactionalEdges: Script = {
     for (const version of [11, 12]) await deleted(t, version)
     await waitForMinBytes(t)
     await topicSettings(t)
-    await lastEpochs(t)
+    for (const transactionVersion of [0, 2]) await lastEpochs(t, transactionVersion)
     await markersOfOffsets(t)
     await sharedPartition(t)
   },
@@ -76,35 +77,63 @@ async function invalidRequests(t: Session, version: number): Promise<void> {
   const producer = await initProducer(t, id)
   const txn = { transactionalId: id }
   const batch = () => transactionalBatch(producer, 0)
-  await write('acks 2', batch(), { ...txn, acks: 2 })
-  await write('acks -2', batch(), { ...txn, acks: -2 })
+  await write('acks 2 [TRANSACTION_ABORTABLE, v12+ INVALID_REQUIRED_ACKS]', batch(), {
+    ...txn,
+    acks: 2,
+  })
+  await write('acks -2 [TRANSACTION_ABORTABLE, v12+ INVALID_REQUIRED_ACKS]', batch(), {
+    ...txn,
+    acks: -2,
+  })
   await addIfNeeded(t, version, producer, topic)
-  await write('acks 2 in a transaction', batch(), { ...txn, acks: 2 })
+  await write('acks 2 in a transaction [INVALID_REQUIRED_ACKS]', batch(), { ...txn, acks: 2 })
   const large = transactionalBatch(producer, 0, ['x'.repeat(400)])
-  await write('too large', large, txn)
-  await write('without a sequence', transactionalBatch(producer, -1), txn)
-  await write('without an epoch', transactionalBatch(atEpoch(producer, -1), 0), txn)
+  await write('too large [MESSAGE_TOO_LARGE]', large, txn)
+  await write('without a sequence [INVALID_RECORD]', transactionalBatch(producer, -1), txn)
+  await write(
+    'without an epoch [INVALID_PRODUCER_EPOCH]',
+    transactionalBatch(atEpoch(producer, -1), 0),
+    txn,
+  )
   const unknownProducer = { ...producer, producerId: -1 }
-  await write('without a producer', transactionalBatch(unknownProducer, 0), txn)
+  await write('without a producer [NONE]', transactionalBatch(unknownProducer, 0), txn)
   const withoutIdentity = { ...producer, producerId: -1, producerEpoch: -1 }
-  await write('without a producer or an epoch', transactionalBatch(withoutIdentity, -1), txn)
+  await write('without a producer or an epoch [NONE]', transactionalBatch(withoutIdentity, -1), txn)
   const broken = batch()
   broken[broken.length - 1]! ^= 1
-  await write('a wrong checksum', broken, txn)
-  await write('a truncated batch', batch().subarray(0, 70), txn)
-  await write('two batches', Buffer.concat([batch(), batch()]), txn)
-  await write('one batch', batch(), txn)
+  await write('a wrong checksum [CORRUPT_MESSAGE]', broken, txn)
+  await write('a truncated batch [INVALID_RECORD]', batch().subarray(0, 70), txn)
+  await write('two batches [INVALID_RECORD]', Buffer.concat([batch(), batch()]), txn)
+  await write(
+    'a valid batch after a negative sequence [OUT_OF_ORDER_SEQUENCE_NUMBER]',
+    batch(),
+    txn,
+  )
+  const fresh = await initProducer(t, `${id}-fresh`)
+  await addIfNeeded(t, version, fresh, topic)
+  await write('a valid batch [NONE]', transactionalBatch(fresh, 0), {
+    transactionalId: fresh.transactionalId,
+  })
   const offsets = { name: '__consumer_offsets', topicId: topic.topicId }
-  if (version < 13) await writerOf(t, version, offsets)('to an internal topic', batch(), txn)
+  if (version < 13)
+    await writerOf(t, version, offsets)(
+      'to an internal topic [TRANSACTION_ABORTABLE, v12+ INVALID_TOPIC_EXCEPTION]',
+      batch(),
+      txn,
+    )
   const state = { name: '__transaction_state', topicId: topic.topicId }
   if (version < 13)
-    await writerOf(t, version, state)('to the transaction state topic', batch(), txn)
+    await writerOf(t, version, state)(
+      'to the transaction state topic [TRANSACTION_ABORTABLE, v12+ INVALID_TOPIC_EXCEPTION]',
+      batch(),
+      txn,
+    )
   await t.request('active producers', ApiKey.DescribeProducers, 0, {
     topics: [{ name: topic.name, partitionIndexes: [0] }],
   })
   const other = await initProducer(t, `${id}-0`)
   await write(
-    'acks 0, rejected',
+    'acks 0, rejected [CLOSED]',
     transactionalBatch(other, 5),
     {
       transactionalId: null,
@@ -117,20 +146,35 @@ async function invalidRequests(t: Session, version: number): Promise<void> {
 
 /** A batch that is rejected after transaction verification does not block later batches. */
 async function afterRejection(t: Session, version: number): Promise<void> {
-  const topic = await topicOf(t, `edges-after-v${version}`, 1, { 'max.message.bytes': '300' })
+  const topic = await topicOf(t, `edges-after-v${version}`, 1, {
+    ...ONE_SEGMENT,
+    'max.message.bytes': '300',
+  })
   const write = writerOf(t, version, topic)
   const id = `${topic.name}-id`
   const producer = await initProducer(t, id)
   const txn = { transactionalId: id }
   await addIfNeeded(t, version, producer, topic)
-  await write('too large', transactionalBatch(producer, 0, ['x'.repeat(400)]), txn)
-  await write('the next sequence', transactionalBatch(producer, 1), txn)
+  await write(
+    'too large [MESSAGE_TOO_LARGE]',
+    transactionalBatch(producer, 0, ['x'.repeat(400)]),
+    txn,
+  )
+  await write(
+    'the next sequence [OUT_OF_ORDER_SEQUENCE_NUMBER]',
+    transactionalBatch(producer, 1),
+    txn,
+  )
   await write('the first again', transactionalBatch(producer, 0, ['x']), txn)
   await write('the next sequence again', transactionalBatch(producer, 1), txn)
   await t.request('commit', ApiKey.EndTxn, 4, { ...producer, committed: true })
   await awaitCompleted(t, id)
-  await write('late', transactionalBatch(producer, 3), txn)
-  await write('a late retry', transactionalBatch(producer, 1), txn)
+  await write('late [TRANSACTION_ABORTABLE, v12+ NONE]', transactionalBatch(producer, 3), txn)
+  await write(
+    'a late retry [TRANSACTION_ABORTABLE, v12+ NONE]',
+    transactionalBatch(producer, 1),
+    txn,
+  )
   await t.request('all', ApiKey.Fetch, 12, fetchBody(12, { topic: topic.name }, [{}]))
 }
 
@@ -217,7 +261,7 @@ async function topicSettings(t: Session): Promise<void> {
   const { producerId, producerEpoch } = producer
   const identity = { producerId, producerEpoch, baseSequence: 0, transactional: true }
   const keyless = batchOf([], { ...identity, records: [{ value: Buffer.from('x') }] })
-  await writerOf(t, 12, compact)('without a key', keyless, txn)
+  await writerOf(t, 12, compact)('without a key [INVALID_RECORD]', keyless, txn)
   await writerOf(t, 12, compact)('with a key', transactionalBatch(producer, 0), txn)
   await writerOf(t, 12, appendTime)('LogAppendTime', transactionalBatch(producer, 0), txn)
   await writerOf(t, 12, appendTime)('LogAppendTime, retried', transactionalBatch(producer, 0), txn)
@@ -227,7 +271,11 @@ async function topicSettings(t: Session): Promise<void> {
     timestampType: TimestampType.LOG_APPEND_TIME,
     timestamp: 1,
   })
-  await writerOf(t, 12, appendTime)('LogAppendTime set by the producer', withAppendTime, txn)
+  await writerOf(t, 12, appendTime)(
+    'LogAppendTime set by the producer [INVALID_TIMESTAMP]',
+    withAppendTime,
+    txn,
+  )
   await writerOf(t, 12, recompressed)('recompressed', transactionalBatch(producer, 0), txn)
   await writerOf(t, 12, recompressed)('recompressed, retried', transactionalBatch(producer, 0), txn)
   await endTransaction(t, producer, true)
@@ -248,11 +296,11 @@ async function topicSettings(t: Session): Promise<void> {
 }
 
 /** Markers at and just below the maximum producer epoch. */
-async function lastEpochs(t: Session): Promise<void> {
-  const name = 'edges-epochs'
+async function lastEpochs(t: Session, transactionVersion: number): Promise<void> {
+  const name = `edges-epochs-${transactionVersion}`
   await topicOf(t, name)
   const { producerId } = await initProducer(t, name)
-  const writeMarker = (label: string, producerEpoch: number, transactionVersion: number) =>
+  const writeMarker = (label: string, producerEpoch: number) =>
     t.request(`${label}, version ${transactionVersion}`, ApiKey.WriteTxnMarkers, 2, {
       markers: [
         {
@@ -265,12 +313,10 @@ async function lastEpochs(t: Session): Promise<void> {
         },
       ],
     })
-  for (const version of [0, 2]) {
-    await writeMarker('epoch 32766', 32_766, version)
-    await writeMarker('epoch 32767', 32_767, version)
-    await writeMarker('epoch 32767 again', 32_767, version)
-    await writeMarker('epoch 32766 again', 32_766, version)
-  }
+  await writeMarker('epoch 32766 [NONE]', 32_766)
+  await writeMarker('epoch 32767 [NONE]', 32_767)
+  await writeMarker('epoch 32767 again [NONE]', 32_767)
+  await writeMarker('epoch 32766 again [INVALID_PRODUCER_EPOCH]', 32_766)
   const body = { topics: [{ name, partitionIndexes: [0] }] }
   await t.request('epoch 32767', ApiKey.DescribeProducers, 0, body)
 }
@@ -295,12 +341,12 @@ async function markersOfOffsets(t: Session): Promise<void> {
       label,
       ApiKey.OffsetFetch,
       8,
-      { groups: [{ groupId, topics: null }], requireStable: true },
+      { groups: [{ groupId, topics: [{ name, partitionIndexes: [0, 1] }] }], requireStable: true },
       { unordered: true },
     )
   await commit('one', 0)
   await commit('other', 1)
-  await fetchOffsets('pending')
+  await fetchOffsets('pending [UNSTABLE_OFFSET_COMMIT]')
   const allPartitions = Array.from({ length: 50 }, (_, index) => index)
   const writeMarker = (label: string, more: object) =>
     t.request(
@@ -321,14 +367,15 @@ async function markersOfOffsets(t: Session): Promise<void> {
       },
       { unordered: true },
     )
-  await writeMarker('an old coordinator', { coordinatorEpoch: -1 })
+  await writeMarker('a commit [NONE]', {})
+  await writeMarker('an old coordinator [TRANSACTION_COORDINATOR_FENCED]', { coordinatorEpoch: -1 })
   await fetchOffsets('after the requests')
   await commit('after a marker', 0)
   await fetchOffsets('after the next commit')
-  await writeMarker('an unknown partition', {
+  await writeMarker('an unknown partition [UNKNOWN_TOPIC_OR_PARTITION]', {
     topics: [{ name: '__consumer_offsets', partitionIndexes: [50] }],
   })
-  await writeMarker('the same epoch, version 2', { transactionVersion: 2 })
+  await writeMarker('the same epoch, version 2 [INVALID_PRODUCER_EPOCH]', { transactionVersion: 2 })
   await fetchOffsets('at the end')
   await t.request('abort', ApiKey.EndTxn, 5, { ...producer, committed: false })
   await awaitCompleted(t, name)
@@ -341,20 +388,41 @@ async function sharedPartition(t: Session): Promise<void> {
   const [a, b] = [await initProducer(t, 'edges-both-a'), await initProducer(t, 'edges-both-b')]
   const idOf = (each: Producer) => ({ transactionalId: each.transactionalId })
   const write = writerOf(t, 12, topic)
+  // The broker verifies the transactional id only for the first batch in a partition.
+  await write(
+    'the first batch of b, with the transactional id of a [INVALID_PRODUCER_ID_MAPPING]',
+    transactionalBatch(b, 0),
+    idOf(a),
+  )
   await write('a', transactionalBatch(a, 0), idOf(a))
   await write('b', transactionalBatch(b, 0), idOf(b))
-  await write('b with the transactional id of a', transactionalBatch(b, 2), idOf(a))
-  await write('a with the transactional id of b', transactionalBatch(a, 2), idOf(b))
+  await write(
+    'a later batch of b, with the transactional id of a [NONE]',
+    transactionalBatch(b, 2),
+    idOf(a),
+  )
+  await write(
+    'a later batch of a, with the transactional id of b [NONE]',
+    transactionalBatch(a, 2),
+    idOf(b),
+  )
   const plain = { producerId: a.producerId, producerEpoch: a.producerEpoch, baseSequence: 4 }
-  await write('a, non-transactional', batchOf(['x'], plain), idOf(a))
-  await write('a, non-transactional, without an id', batchOf(['x'], plain))
+  await write('a, non-transactional [INVALID_TXN_STATE]', batchOf(['x'], plain), idOf(a))
+  await write('a, non-transactional, without an id [INVALID_TXN_STATE]', batchOf(['x'], plain))
   await t.request('commit', ApiKey.EndTxn, 5, { ...a, committed: true })
   await awaitCompleted(t, a.transactionalId)
-  await write('a, non-transactional, with its old epoch', batchOf(['x'], plain))
+  await write(
+    'a, non-transactional, with its old epoch [INVALID_PRODUCER_EPOCH]',
+    batchOf(['x'], plain),
+  )
   const next = { ...plain, producerEpoch: a.producerEpoch + 1, baseSequence: 0 }
   await write('a, non-transactional, with its next epoch', batchOf(['x'], next))
   await write('a, sequence 1', transactionalBatch(atEpoch(a, next.producerEpoch), 1), idOf(a))
-  await write('a, sequence 0', transactionalBatch(atEpoch(a, next.producerEpoch), 0), idOf(a))
+  await write(
+    'a, sequence 0 [OUT_OF_ORDER_SEQUENCE_NUMBER]',
+    transactionalBatch(atEpoch(a, next.producerEpoch), 0),
+    idOf(a),
+  )
   await t.request(
     'both',
     ApiKey.DescribeProducers,

@@ -3,6 +3,7 @@ import { type FetchPartition, fetchBody } from '../../support/requests/fetch-req
 import {
   batchOf,
   createTopic,
+  ONE_SEGMENT,
   prepareEveryGroup,
   prepareTransactions,
   produceTo,
@@ -74,39 +75,91 @@ class Writer {
 /** Up to version 11, the client adds the partition to the transaction. Later versions add it implicitly. */
 async function eachVersion(t: Session, version: number): Promise<void> {
   const name = topicName('txn-produce', version)
-  const topic = { name, topicId: await createTopic(t, name, 3) }
+  const topic = { name, topicId: await createTopic(t, name, 3, ONE_SEGMENT) }
   const writer = new Writer(t, version, topic)
   const id = topicName('writer', version)
   let producer = await initProducer(t, id)
   const endVersion = version >= 12 ? 5 : 4
-  await writer.request('without a transaction', producer, 0)
+  await writer.request(
+    'without a transaction [INVALID_TXN_STATE, v11+ TRANSACTION_ABORTABLE, v12+ NONE]',
+    producer,
+    0,
+  )
   if (version < 12) await addPartitions(t, producer, [{ name, partitions: [0] }])
   await writer.request('first', producer, version < 12 ? 0 : 2)
-  await writer.request('a retry', producer, version < 12 ? 0 : 2)
+  await writer.request('a retry [NONE]', producer, version < 12 ? 0 : 2)
   await writer.request('second', producer, version < 12 ? 2 : 4)
-  await writer.request('a gap', producer, 90)
-  await writer.request('another partition', producer, 0, {}, { index: 1 })
-  await writer.request('an unknown partition', producer, 0, {}, { index: 9 })
-  await writer.request('a future epoch', atEpoch(producer, producer.producerEpoch + 1), 0)
-  await writer.request('no producer epoch', atEpoch(producer, -1), 0)
+  await writer.request('a gap [OUT_OF_ORDER_SEQUENCE_NUMBER]', producer, 90)
+  await writer.request(
+    'another partition [INVALID_TXN_STATE, v11+ TRANSACTION_ABORTABLE, v12+ NONE]',
+    producer,
+    0,
+    {},
+    { index: 1 },
+  )
+  await writer.request(
+    'an unknown partition [UNKNOWN_TOPIC_OR_PARTITION]',
+    producer,
+    0,
+    {},
+    { index: 9 },
+  )
+  // These precede the failed verifications below, after which every sequence above 0 is out of order.
+  const next = version < 12 ? 4 : 6
+  const plain = batchOf(['x'], { ...producer, baseSequence: next })
+  const body = produceBody(version, topic, plain, { transactionalId: id })
+  await t.request('a non-transactional batch [INVALID_TXN_STATE]', ApiKey.Produce, version, body)
+  await writer.request('verified partition, another id [NONE]', producer, next, {
+    transactionalId: UNKNOWN_ID,
+  })
+  await writer.request('verified partition, an empty id [NONE]', producer, next + 2, {
+    transactionalId: '',
+  })
+  await writer.request(
+    'a future epoch [INVALID_PRODUCER_EPOCH]',
+    atEpoch(producer, producer.producerEpoch + 1),
+    0,
+  )
+  await writer.request('no producer epoch [INVALID_PRODUCER_EPOCH]', atEpoch(producer, -1), 0)
   const unknownProducer = { ...producer, producerId: producer.producerId + 1000 }
-  await writer.request('another producer', unknownProducer, 0)
-  await writer.request('another producer, new partition', unknownProducer, 0, {}, { index: 2 })
-  await writer.request('another transactional id', producer, 6, { transactionalId: UNKNOWN_ID })
+  await writer.request('another producer [INVALID_PRODUCER_ID_MAPPING]', unknownProducer, 0)
+  await writer.request(
+    'another producer, new partition [INVALID_PRODUCER_ID_MAPPING]',
+    unknownProducer,
+    0,
+    {},
+    { index: 2 },
+  )
   const elsewhere = { index: 2 }
   await writer.request(
-    'new partition, another id',
+    'new partition, another id [INVALID_PRODUCER_ID_MAPPING]',
     producer,
     0,
     { transactionalId: 'no' },
     elsewhere,
   )
-  await writer.request('no transactional id', producer, 6, { transactionalId: null })
-  await writer.request('new partition, no id', producer, 0, { transactionalId: null }, { index: 2 })
-  await writer.request('an empty transactional id', producer, 6, { transactionalId: '' })
-  const plain = batchOf(['x'], { ...producer, baseSequence: 6 })
-  const body = produceBody(version, topic, plain, { transactionalId: id })
-  await t.request('a non-transactional batch', ApiKey.Produce, version, body)
+  await writer.request(
+    'new partition, an empty id [INVALID_REQUEST]',
+    producer,
+    0,
+    { transactionalId: '' },
+    elsewhere,
+  )
+  await writer.request(
+    'after a failed verification [OUT_OF_ORDER_SEQUENCE_NUMBER]',
+    producer,
+    next + 4,
+  )
+  await writer.request('no transactional id [TRANSACTIONAL_ID_AUTHORIZATION_FAILED]', producer, 6, {
+    transactionalId: null,
+  })
+  await writer.request(
+    'new partition, no id [TRANSACTIONAL_ID_AUTHORIZATION_FAILED]',
+    producer,
+    0,
+    { transactionalId: null },
+    { index: 2 },
+  )
   await t.request(
     'added',
     ApiKey.DescribeTransactions,
@@ -118,11 +171,17 @@ async function eachVersion(t: Session, version: number): Promise<void> {
   )
   const ended = await t.request('ends', ApiKey.EndTxn, endVersion, { ...producer, committed: true })
   await awaitCompleted(t, id)
-  await writer.request('after the transaction', producer, 6)
-  if (version >= 12) producer = producerOf(id, ended)
-  await writer.request('after the transaction, with the next epoch', producer, 0)
+  await writer.request(
+    'after the transaction [INVALID_TXN_STATE, v11+ TRANSACTION_ABORTABLE, v12+ INVALID_PRODUCER_EPOCH]',
+    producer,
+    next + 4,
+  )
+  if (version >= 12) {
+    producer = producerOf(id, ended)
+    await writer.request('after the transaction, with the next epoch [NONE]', producer, 0)
+  }
   await initProducer(t, id)
-  await writer.request('fenced', producer, 2)
+  await writer.request('fenced [INVALID_PRODUCER_EPOCH]', producer, 2)
   await t.request('all', ApiKey.Fetch, 12, fetchBody(12, { topic: name }, [{}, { partition: 1 }]))
 }
 
@@ -134,27 +193,46 @@ async function sequences(t: Session): Promise<void> {
   const added = [{ name: 'sequences', partitions: [0] }]
   await addPartitions(t, producer, added)
   await writer.request('a first sequence above 0', producer, 7)
-  await writer.request('the next sequence', producer, 9)
+  await writer.request('the next sequence [NONE]', producer, 9)
   await endTransaction(t, producer, true)
   await addPartitions(t, producer, added)
-  await writer.request('sequence 0 in the next transaction', producer, 0)
-  await writer.request('a continued sequence in the next transaction', producer, 11)
+  await writer.request('a continued sequence in the next transaction [NONE]', producer, 11)
+  await endTransaction(t, producer, true)
+  await addPartitions(t, producer, added)
+  await writer.request(
+    'sequence 0 in the next transaction [OUT_OF_ORDER_SEQUENCE_NUMBER]',
+    producer,
+    0,
+  )
+  await writer.request(
+    'a continued sequence after the rejected one [OUT_OF_ORDER_SEQUENCE_NUMBER]',
+    producer,
+    13,
+  )
   await endTransaction(t, producer, false)
   const next = await initProducer(t, 'sequences')
   await addPartitions(t, next, added)
-  await writer.request('a continued sequence in a new epoch', next, 13)
+  await writer.request(
+    'a continued sequence in a new epoch [OUT_OF_ORDER_SEQUENCE_NUMBER]',
+    next,
+    13,
+  )
   await writer.request('sequence 0 in a new epoch', next, 0)
-  await writer.request('the previous epoch', producer, 13)
+  await writer.request('the previous epoch [INVALID_PRODUCER_EPOCH]', producer, 13)
   await endTransaction(t, next, true)
   const implicit = new Writer(t, 12, topic)
   const third = await initProducer(t, 'sequences')
-  await implicit.request('implicitly, a sequence above 0', third, 5)
+  await implicit.request('implicitly, a sequence above 0 [OUT_OF_ORDER_SEQUENCE_NUMBER]', third, 5)
   await implicit.request('implicitly', third, 0)
   await t.request('ends', ApiKey.EndTxn, 5, { ...third, committed: true })
   await awaitCompleted(t, 'sequences')
   const fourth = atEpoch(third, third.producerEpoch + 1)
-  await implicit.request('implicitly, the previous epoch', third, 2)
-  await implicit.request('implicitly, the next epoch with a sequence above 0', fourth, 2)
+  await implicit.request('implicitly, the previous epoch [INVALID_PRODUCER_EPOCH]', third, 2)
+  await implicit.request(
+    'implicitly, the next epoch with a sequence above 0 [OUT_OF_ORDER_SEQUENCE_NUMBER]',
+    fourth,
+    2,
+  )
   await implicit.request('implicitly, the next epoch', fourth, 0)
 }
 
@@ -179,15 +257,15 @@ async function mixed(t: Session): Promise<void> {
     )
   }
   const batch = transactionalBatch(producer, 0)
-  await request('neither added', 11, batch, batch)
+  await request('neither added [TRANSACTION_ABORTABLE]', 11, batch, batch)
   await addPartitions(t, producer, [{ name, partitions: [1] }])
-  await request('one added', 11, batch, batch)
+  await request('one added [TRANSACTION_ABORTABLE]', 11, batch, batch)
   const plain = batchOf(['plain'])
   await request('a non-transactional batch first', 11, plain, transactionalBatch(producer, 2))
   await request('implicit', 13, batch, transactionalBatch(producer, 4))
   const control = batchOf(['x'], { ...producer, transactional: true, control: true })
-  await request('a control batch', 12, control)
-  await request('with acks 1', 12, transactionalBatch(producer, 2), transactionalBatch(producer, 6))
+  await request('a control batch [INVALID_RECORD]', 12, control)
+  await request('both added', 12, transactionalBatch(producer, 2), transactionalBatch(producer, 6))
   await endTransaction(t, producer, true)
 }
 
@@ -245,7 +323,7 @@ async function readCommitted(t: Session, version: number, topic: Aborted): Promi
         { unordered: true },
       )
     for (const fetchOffset of topic.offsets) await request(`from ${fetchOffset}`, { fetchOffset })
-    await request('past the end', { fetchOffset: 15 })
+    await request('past the end [OFFSET_OUT_OF_RANGE]', { fetchOffset: 15 })
     await request('at most 1 byte', { fetchOffset: 1, partitionMaxBytes: 1 })
     await request('at most 200 bytes', { fetchOffset: 4, partitionMaxBytes: 200 })
   }

@@ -25,10 +25,10 @@ import { type Script, topicName, versionsOf } from '../support/script.js'
 export const transactions: Script = {
   name: 'transactions',
   async run(t) {
+    await createTopic(t, 'txn', 3)
     await beforeStateTopic(t)
     await prepareEveryGroup(t)
     await prepareTransactions(t)
-    await createTopic(t, 'txn', 3)
     await createTopic(t, 'txn-other', 1)
     for (const version of versionsOf(ApiKey.FindCoordinator)) await find(t, version)
     for (const version of stable(ApiKey.InitProducerId)) await init(t, version)
@@ -51,11 +51,24 @@ const stable = (apiKey: number): number[] =>
 async function beforeStateTopic(t: Session): Promise<void> {
   const unknownProducer: Producer = { transactionalId: UNKNOWN_ID, producerId: 7, producerEpoch: 0 }
   const topics = [{ name: 'txn', partitions: [0] }]
-  await t.request('before', ApiKey.InitProducerId, 4, initBody(UNKNOWN_ID))
-  await t.request('before', ApiKey.AddPartitionsToTxn, 3, addBody(3, unknownProducer, topics))
-  await t.request('before', ApiKey.AddOffsetsToTxn, 3, { ...unknownProducer, groupId: 'g' })
-  await t.request('before', ApiKey.EndTxn, 3, { ...unknownProducer, committed: true })
-  await t.request('before', ApiKey.DescribeTransactions, 0, { transactionalIds: [UNKNOWN_ID] })
+  await t.request('before [NOT_COORDINATOR]', ApiKey.InitProducerId, 4, initBody(UNKNOWN_ID))
+  await t.request(
+    'before [NOT_COORDINATOR]',
+    ApiKey.AddPartitionsToTxn,
+    3,
+    addBody(3, unknownProducer, topics),
+  )
+  await t.request('before [NOT_COORDINATOR]', ApiKey.AddOffsetsToTxn, 3, {
+    ...unknownProducer,
+    groupId: 'g',
+  })
+  await t.request('before [NOT_COORDINATOR]', ApiKey.EndTxn, 3, {
+    ...unknownProducer,
+    committed: true,
+  })
+  await t.request('before [NOT_COORDINATOR]', ApiKey.DescribeTransactions, 0, {
+    transactionalIds: [UNKNOWN_ID],
+  })
   await t.request('before', ApiKey.ListTransactions, 1, { stateFilters: [], producerIdFilters: [] })
 }
 
@@ -87,33 +100,63 @@ async function init(t: Session, version: number): Promise<void> {
     t.request(label, ApiKey.InitProducerId, version, initBody(id, more), options)
   const first = producerOf(id, await request('a new id'))
   const second = producerOf(id, await request('repeated', { transactionTimeoutMs: 10_000 }))
-  await request('an empty id', { transactionalId: '' })
-  await request('no timeout', { transactionTimeoutMs: 0 })
-  await request('a negative timeout', { transactionTimeoutMs: -1 })
-  await request('the longest timeout', { transactionTimeoutMs: 900_000 })
-  await request('a timeout that is too long', { transactionTimeoutMs: 900_001 })
+  await request('an empty id [INVALID_REQUEST]', { transactionalId: '' })
+  await request('no timeout [INVALID_TRANSACTION_TIMEOUT]', { transactionTimeoutMs: 0 })
+  await request('a negative timeout [INVALID_TRANSACTION_TIMEOUT]', { transactionTimeoutMs: -1 })
+  await request('the longest timeout [NONE]', { transactionTimeoutMs: 900_000 })
+  await request('a timeout that is too long [INVALID_TRANSACTION_TIMEOUT]', {
+    transactionTimeoutMs: 900_001,
+  })
   await t.request('begun', ApiKey.DescribeTransactions, 0, { transactionalIds: [id] })
   if (version < 3) return
   const { producerId } = first
-  await request('a previous epoch', { producerId, producerEpoch: second.producerEpoch - 1 })
+  await request('a previous epoch [INVALID_PRODUCER_EPOCH, v4+ PRODUCER_FENCED]', {
+    producerId,
+    producerEpoch: second.producerEpoch - 1,
+  })
   const current = producerOf(id, await request('reinitialized'))
   const bumped = await request('with the current epoch', atEpoch(current, current.producerEpoch))
-  await request('retried', atEpoch(current, current.producerEpoch))
+  await request('retried [NONE]', atEpoch(current, current.producerEpoch))
   await request('with the bumped epoch', atEpoch(current, bumped.producerEpoch))
-  await request('the first again', atEpoch(current, current.producerEpoch))
-  await request('a future epoch', { producerId, producerEpoch: 1000 })
-  await request('an epoch without a producer id', { producerId: -1, producerEpoch: 3 })
-  await request('a producer id without an epoch', { producerId, producerEpoch: -1 })
-  await request('a negative epoch', { producerId, producerEpoch: -2 })
-  await request('a negative producer id', { producerId: -2, producerEpoch: 0 })
-  await request('another producer id', { producerId: producerId + 500, producerEpoch: 0 })
+  await request(
+    'the first again [INVALID_PRODUCER_EPOCH, v4+ PRODUCER_FENCED]',
+    atEpoch(current, current.producerEpoch),
+  )
+  await request('a future epoch [INVALID_PRODUCER_EPOCH, v4+ PRODUCER_FENCED]', {
+    producerId,
+    producerEpoch: 1000,
+  })
+  await request('an epoch without a producer id [INVALID_REQUEST]', {
+    producerId: -1,
+    producerEpoch: 3,
+  })
+  await request('a producer id without an epoch [INVALID_REQUEST]', {
+    producerId,
+    producerEpoch: -1,
+  })
+  await request('a negative epoch [INVALID_PRODUCER_EPOCH, v4+ PRODUCER_FENCED]', {
+    producerId,
+    producerEpoch: -2,
+  })
+  await request('a negative producer id [INVALID_PRODUCER_EPOCH, v4+ PRODUCER_FENCED]', {
+    producerId: -2,
+    producerEpoch: 0,
+  })
+  await request('another producer id [INVALID_PRODUCER_EPOCH, v4+ PRODUCER_FENCED]', {
+    producerId: producerId + 500,
+    producerEpoch: 0,
+  })
   const newId = { transactionalId: `${id}-new` }
   await request('a new id with a producer id and epoch', {
     ...newId,
     producerId: 500,
     producerEpoch: 7,
   })
-  await request('the new id again', { ...newId, producerId: 500, producerEpoch: 7 })
+  await request('the new id again [INVALID_PRODUCER_EPOCH, v4+ PRODUCER_FENCED]', {
+    ...newId,
+    producerId: 500,
+    producerEpoch: 7,
+  })
   await t.request('final state', ApiKey.DescribeTransactions, 0, { transactionalIds: [id] })
 }
 
@@ -126,17 +169,34 @@ async function initOngoing(t: Session, version: number): Promise<void> {
     t.request(label, ApiKey.InitProducerId, version, initBody(id, more), onceCompleted)
   await addPartitions(t, producer, topics)
   await request('during a transaction')
-  await t.request('a fenced producer', ApiKey.EndTxn, 4, { ...producer, committed: true })
-  await t.request('a fenced producer', ApiKey.EndTxn, 5, { ...producer, committed: true })
-  await t.request('a fenced producer', ApiKey.AddPartitionsToTxn, 3, addBody(3, producer, topics))
-  await t.request('a fenced producer', ApiKey.AddOffsetsToTxn, 3, { ...producer, groupId: 'g' })
+  await t.request('a fenced producer [PRODUCER_FENCED]', ApiKey.EndTxn, 4, {
+    ...producer,
+    committed: true,
+  })
+  await t.request('a fenced producer [PRODUCER_FENCED]', ApiKey.EndTxn, 5, {
+    ...producer,
+    committed: true,
+  })
+  await t.request(
+    'a fenced producer [PRODUCER_FENCED]',
+    ApiKey.AddPartitionsToTxn,
+    3,
+    addBody(3, producer, topics),
+  )
+  await t.request('a fenced producer [PRODUCER_FENCED]', ApiKey.AddOffsetsToTxn, 3, {
+    ...producer,
+    groupId: 'g',
+  })
   await t.request('aborted', ApiKey.DescribeTransactions, 0, { transactionalIds: [id] })
   if (version < 3) return
   const next = await initProducer(t, id)
   await addPartitions(t, next, topics)
   await request("during the producer's own transaction", atEpoch(next, next.producerEpoch))
   await t.request('after the abort', ApiKey.DescribeTransactions, 0, { transactionalIds: [id] })
-  await request('the fenced producer', atEpoch(producer, producer.producerEpoch))
+  await request(
+    'the fenced producer [INVALID_PRODUCER_EPOCH, v4+ PRODUCER_FENCED]',
+    atEpoch(producer, producer.producerEpoch),
+  )
 }
 
 async function add(t: Session, version: number): Promise<void> {
@@ -159,14 +219,20 @@ async function add(t: Session, version: number): Promise<void> {
     { name: 'txn-other', partitions: [0] },
     { name: 'txn', partitions: [1, 0] },
   ])
-  await request('an unknown partition', [{ name: 'txn', partitions: [0, 9] }])
-  await request('an unknown topic', [
+  await request('an unknown partition [UNKNOWN_TOPIC_OR_PARTITION and OPERATION_NOT_ATTEMPTED]', [
+    { name: 'txn', partitions: [0, 9] },
+  ])
+  await request('an unknown topic [UNKNOWN_TOPIC_OR_PARTITION and OPERATION_NOT_ATTEMPTED]', [
     { name: 'txn-no', partitions: [0] },
     { name: 'txn', partitions: [2] },
   ])
-  await request('a bad topic', [{ name: 'a b', partitions: [0] }])
-  await request('a negative partition', [{ name: 'txn', partitions: [-1] }])
-  await request('an internal topic', [{ name: '__consumer_offsets', partitions: [1] }])
+  await request('a bad topic [UNKNOWN_TOPIC_OR_PARTITION]', [{ name: 'a b', partitions: [0] }])
+  await request('a negative partition [UNKNOWN_TOPIC_OR_PARTITION]', [
+    { name: 'txn', partitions: [-1] },
+  ])
+  await request('an internal topic [TOPIC_AUTHORIZATION_FAILED]', [
+    { name: '__consumer_offsets', partitions: [1] },
+  ])
   await t.request(
     'added',
     ApiKey.DescribeTransactions,
@@ -177,9 +243,13 @@ async function add(t: Session, version: number): Promise<void> {
     },
   )
   await invalidProducers(producer, (label, more) => request(label, one, more))
-  await request('an unknown topic and a wrong epoch', [{ name: 'txn-no', partitions: [0] }], {
-    producerEpoch: 77,
-  })
+  await request(
+    'an unknown topic and a wrong epoch [UNKNOWN_TOPIC_OR_PARTITION]',
+    [{ name: 'txn-no', partitions: [0] }],
+    {
+      producerEpoch: 77,
+    },
+  )
   await endTransaction(t, producer, true)
   await request('after the transaction', one)
 }
@@ -190,12 +260,18 @@ async function invalidProducers(
   request: (label: string, more: Partial<Producer>) => Promise<unknown>,
 ): Promise<void> {
   const { producerId, producerEpoch } = producer
-  await request('a future epoch', { producerEpoch: producerEpoch + 1 })
-  await request('a previous epoch', { producerEpoch: producerEpoch - 1 })
-  await request('another producer', { producerId: producerId + 1000 })
-  await request('no producer', { producerId: -1, producerEpoch: -1 })
-  await request('an unknown transactional id', { transactionalId: UNKNOWN_ID })
-  await request('an empty transactional id', { transactionalId: '' })
+  await request('a future epoch [INVALID_PRODUCER_EPOCH, v2+ PRODUCER_FENCED]', {
+    producerEpoch: producerEpoch + 1,
+  })
+  await request('a previous epoch [INVALID_PRODUCER_EPOCH, v2+ PRODUCER_FENCED]', {
+    producerEpoch: producerEpoch - 1,
+  })
+  await request('another producer [INVALID_PRODUCER_ID_MAPPING]', { producerId: producerId + 1000 })
+  await request('no producer [INVALID_PRODUCER_ID_MAPPING]', { producerId: -1, producerEpoch: -1 })
+  await request('an unknown transactional id [INVALID_PRODUCER_ID_MAPPING]', {
+    transactionalId: UNKNOWN_ID,
+  })
+  await request('an empty transactional id [INVALID_REQUEST]', { transactionalId: '' })
 }
 
 /** From version 4, brokers send this request, and can batch several transactions. */
@@ -212,7 +288,7 @@ async function addBatched(t: Session, version: number): Promise<void> {
       { unordered: true },
     )
   await t.request(
-    'nothing',
+    'nothing [SILENCE]',
     ApiKey.AddPartitionsToTxn,
     version,
     { transactions: [] },
@@ -223,24 +299,35 @@ async function addBatched(t: Session, version: number): Promise<void> {
     },
   )
   await request('no topics', { ...a, topics: [] })
-  await request('verified before it is added', { ...a, verifyOnly: true })
+  await request('verified before it is added [TRANSACTION_ABORTABLE]', { ...a, verifyOnly: true })
   await request('two', a, b)
   await request('verified', { ...a, verifyOnly: true }, { ...b, verifyOnly: true })
   const more = [{ name: 'txn', partitions: [1, 0] }]
-  await request('one of two verified', { ...a, verifyOnly: true, topics: more })
+  await request('one of two verified [TRANSACTION_ABORTABLE]', {
+    ...a,
+    verifyOnly: true,
+    topics: more,
+  })
   await request('one verified, one added', { ...a, verifyOnly: true }, { ...b, topics: more })
   const unknown = [
     { name: 'txn-no', partitions: [0] },
     { name: 'txn', partitions: [2] },
   ]
-  await request('an unknown topic', { ...a, topics: unknown }, { ...b, topics: more })
-  await request('an unknown topic, verified', { ...a, topics: unknown, verifyOnly: true })
+  await request(
+    'an unknown topic [UNKNOWN_TOPIC_OR_PARTITION and OPERATION_NOT_ATTEMPTED]',
+    { ...a, topics: unknown },
+    { ...b, topics: more },
+  )
+  await request(
+    'an unknown topic, verified [UNKNOWN_TOPIC_OR_PARTITION and OPERATION_NOT_ATTEMPTED]',
+    { ...a, topics: unknown, verifyOnly: true },
+  )
   for (const verifyOnly of [false, true]) {
     await invalidProducers(a, (label, more) =>
       request(`${label}${verifyOnly ? ', verified' : ''}`, { ...a, ...more, verifyOnly }),
     )
   }
-  await request('one of two fenced', atEpoch(a, 77), b)
+  await request('one of two fenced [PRODUCER_FENCED]', atEpoch(a, 77), b)
   await t.request(
     'added',
     ApiKey.DescribeTransactions,
@@ -253,7 +340,7 @@ async function addBatched(t: Session, version: number): Promise<void> {
   await endTransaction(t, a, true)
   await endTransaction(t, b, false)
   await request(
-    'verified after the transaction',
+    'verified after the transaction [TRANSACTION_ABORTABLE]',
     { ...a, verifyOnly: true },
     { ...b, verifyOnly: true },
   )
@@ -297,8 +384,12 @@ async function end(t: Session, version: number): Promise<void> {
         producer = producerOf(producer.transactionalId, response)
       }
     }
-    await request(`${action} without a transaction`)
     await invalidProducers(producer, (label, more) => request(`${action}, ${label}`, more))
+    await request(
+      committed
+        ? 'commit without a transaction [INVALID_TXN_STATE]'
+        : 'abort without a transaction [INVALID_TXN_STATE, v5+ NONE]',
+    )
     await addPartitions(t, producer, [{ name: 'txn', partitions: [0] }])
     await invalidProducers(producer, (label, more) =>
       request(`${action} during a transaction, ${label}`, more),
@@ -307,7 +398,10 @@ async function end(t: Session, version: number): Promise<void> {
     await request(action)
     await awaitCompleted(t, id)
     await request(`${action} with the previous epoch`, before)
-    await request(`${opposite} with the previous epoch`, { ...before, committed: !committed })
+    await request(`${opposite} with the previous epoch [INVALID_TXN_STATE]`, {
+      ...before,
+      committed: !committed,
+    })
     await request(`${action} again`)
     await request(`${opposite} after ${action}`, { committed: !committed })
     await awaitCompleted(t, id)
@@ -323,7 +417,7 @@ async function endAgain(t: Session, version: number): Promise<void> {
     await addPartitions(t, producer, [{ name: 'txn', partitions: [1] }])
     const body = { ...producer, committed }
     const response = await t.request('the next transaction', ApiKey.EndTxn, version, body)
-    await t.request('retried', ApiKey.EndTxn, version, body, onceCompleted)
+    await t.request('retried [NONE]', ApiKey.EndTxn, version, body, onceCompleted)
     await awaitCompleted(t, id)
     if (version >= 5) producer = producerOf(id, response)
     await t.request('ended', ApiKey.DescribeTransactions, 0, { transactionalIds: [id] })

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import type { Exchange } from '../../support/requests/session.js'
 import { type Difference, differencesOf } from './difference.js'
+import { unmetExpectations } from './expectations.js'
 
 /** The anchors of the entries in docs/deviations.md. Tests run in the project root. */
 const documentedIds = new Set(
@@ -15,6 +16,7 @@ export function deviationsIn(exchanges: readonly Exchange[]): Exchange[] {
 /**
  * Compares samsa's responses with Apache Kafka's. They must be equal, except in an exchange that is marked as a
  * deviation. That exchange must be documented, differ from Kafka's, and equal its entry in `expectedDeviations`.
+ * Kafka's responses must also have the errors that the steps expect.
  */
 export function unexpectedDifferences(
   actual: readonly Exchange[],
@@ -36,5 +38,5 @@ export function unexpectedDifferences(
       label,
       fields: ['differs from the expected response in test/oracle/deviations', ...fields],
     }))
-  return [...fromKafka, ...fromExpected]
+  return [...fromKafka, ...fromExpected, ...unmetExpectations(actual, kafka)]
 }

@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs'
 import { readFile, rm, writeFile } from 'node:fs/promises'
 import type { Exchange } from '../../support/requests/session.js'
+import { unmetExpectations } from './expectations.js'
 
 function fileOf(folder: 'recordings' | 'deviations', script: string): URL {
   return new URL(`../${folder}/${script}.golden.json`, import.meta.url)
@@ -12,8 +13,19 @@ export function readRecording(script: string): Promise<Exchange[]> {
   return readExchanges(fileOf('recordings', script))
 }
 
-export function writeRecording(script: string, exchanges: readonly Exchange[]): Promise<void> {
-  return writeExchanges(fileOf('recordings', script), exchanges)
+/** Stores Apache Kafka's responses. Throws instead if one contradicts its step's expected errors. */
+export async function writeRecording(
+  script: string,
+  exchanges: readonly Exchange[],
+): Promise<void> {
+  const unmet = unmetExpectations(exchanges, exchanges)
+  if (unmet.length > 0) {
+    const steps = unmet.map(({ label, fields }) => `\n  ${label}: ${fields.join()}`).join('')
+    throw new Error(
+      `${script} was not recorded. Correct these steps or their expectations:${steps}`,
+    )
+  }
+  await writeExchanges(fileOf('recordings', script), exchanges)
 }
 
 /** Reads samsa's expected responses. A script without deviations has no file. */
@@ -33,6 +45,8 @@ async function readExchanges(file: URL): Promise<Exchange[]> {
 
 /** Writes one exchange per line, to keep diffs small. */
 function writeExchanges(file: URL, exchanges: readonly Exchange[]): Promise<void> {
-  const lines = exchanges.map((exchange) => JSON.stringify(exchange))
+  const lines = exchanges.map(({ label, response, deviation }) =>
+    JSON.stringify({ label, response, deviation }),
+  )
   return writeFile(file, `[\n${lines.join(',\n')}\n]\n`)
 }

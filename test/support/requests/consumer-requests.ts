@@ -135,8 +135,11 @@ export function subscription(
 }
 
 /** Encodes the assignment of a classic consumer, prefixed with its version. */
-export function classicAssignment(assignedPartitions: readonly OwnedPartitions[]): Buffer {
-  const value = { assignedPartitions, userData: null }
+export function classicAssignment(
+  assignedPartitions: readonly OwnedPartitions[],
+  userData: Buffer | null = null,
+): Buffer {
+  const value = { assignedPartitions, userData }
   return versioned(1, encode(ConsumerProtocolAssignment, 1, value as never))
 }
 

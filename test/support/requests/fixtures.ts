@@ -18,6 +18,12 @@ export const RECORD_TIMESTAMP_MS = 1_700_000_000_000
 /** Keeps the records of {@link RECORD_TIMESTAMP_MS}, which retention would delete 30 s after the start. */
 export const WITHOUT_RETENTION = { 'log.initial.task.delay.ms': '3600000' }
 
+/**
+ * The topic config that lets one fetch return records and transaction markers. Otherwise a marker, which is
+ * years newer than {@link RECORD_TIMESTAMP_MS}, starts a new segment, and the fetch ends before it.
+ */
+export const ONE_SEGMENT = { 'segment.ms': `${Number.MAX_SAFE_INTEGER}` }
+
 /** Creates a topic, waits until it is usable, and returns its id. */
 export async function createTopic(
   t: Session,

@@ -2,12 +2,12 @@ import { inspect } from 'node:util'
 import { apis } from '../../../src/protocol/apis.js'
 import { type RequestOutcome, type SendOptions, WireClient } from '../wire-client.js'
 import { comparedToFirst } from './changes.js'
+import { type ParsedLabel, parseLabel } from './expected-errors.js'
 import { Normalizer } from './normalize.js'
 import { passwordOf } from './secured.js'
 
 /** One exchange of a script, normalized so that it is equal for brokers that behave the same. */
-export interface Exchange {
-  readonly label: string
+export interface Exchange extends ParsedLabel {
   readonly response: unknown
   readonly deviation?: string
 }
@@ -67,7 +67,11 @@ export class Session {
     return { host: this.host, port: this.port }
   }
 
-  /** Sends a request, records the response, and returns its body (empty if there was none). */
+  /**
+   * Sends a request, records the response, and returns its body (empty if there was none).
+   *
+   * @param label the step's name, and its expected errors as `expected-errors.ts` describes
+   */
   async request(
     label: string,
     apiKey: number,
@@ -135,8 +139,9 @@ export class Session {
   }
 
   #report(label: string, response: unknown, { deviation }: RequestOptions): void {
-    this.lastLabel = label
-    this.onExchange({ label, response, ...(deviation && { deviation }) })
+    const step = parseLabel(label)
+    this.lastLabel = step.label
+    this.onExchange({ ...step, response, ...(deviation && { deviation }) })
   }
 
   async #sendUntil(
