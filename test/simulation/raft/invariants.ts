@@ -9,6 +9,7 @@ import {
   type ReplicaPosition,
   type StateMachineObserver,
 } from './state-machine.js'
+import { checkTimer } from './timer-invariant.js'
 import { VoterInvariants } from './voter-invariants.js'
 
 interface Committed {
@@ -58,6 +59,7 @@ export class Invariants implements StateMachineObserver {
       this.#checkSingleLeader(replica)
       this.#checkHighWatermark(replica)
       this.#checkLeaderCompleteness(replica)
+      checkTimer(replica)
     }
     this.#checkLogMatching(replicas)
     this.#voters.check(replicas)

@@ -173,7 +173,15 @@ export class SimulatedNode {
       const machine = new StateMachine(driver, options.observer)
       this.#starting = undefined
       const { core } = driver
-      const observed = { nodeId: this.id, key: this.#key, incarnation, core, driver, machine }
+      const observed = {
+        nodeId: this.id,
+        key: this.#key,
+        incarnation,
+        clock,
+        core,
+        driver,
+        machine,
+      }
       this.#process = { clock, driver, machine, observed }
       driver.register(machine)
     }

@@ -1,3 +1,4 @@
+import type { Clock } from '../../../src/env/time/clock.js'
 import type { RaftCore } from '../../../src/raft/core/core.js'
 import type { LogView } from '../../../src/raft/core/log-view.js'
 import type { RaftDriver } from '../../../src/raft/driver.js'
@@ -10,6 +11,7 @@ export interface ObservedReplica {
   /** Increases with every start of the node. */
   readonly incarnation: number
   readonly key: ReplicaKey
+  readonly clock: Clock
   readonly core: RaftCore
   readonly driver: RaftDriver
   readonly machine: StateMachine
