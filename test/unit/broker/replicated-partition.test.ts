@@ -154,6 +154,7 @@ t.test('an unresponsive follower leaves the ISR and later rejoins', async (t) =>
   plane.clock.advance(45_000)
   await new Promise(setImmediate)
   t.strictSame(isr(), [NODE_ID])
+  t.match(plane.replicas.counts, { isrShrinks: 1, isrExpands: 0 })
   t.equal(partition.highWatermark, 2)
   t.strictSame(await send(), [ErrorCode.NONE, 2])
   await follow(2)
@@ -161,6 +162,7 @@ t.test('an unresponsive follower leaves the ISR and later rejoins', async (t) =>
   await follow(4)
   await new Promise(setImmediate)
   t.strictSame(isr(), [NODE_ID, 2])
+  t.match(plane.replicas.counts, { isrShrinks: 1, isrExpands: 1 })
   await send(1)
   t.equal(partition.highWatermark, 4)
   await follow(6)
@@ -217,5 +219,35 @@ t.test(
     t.strictSame(await latest(), [ErrorCode.OFFSET_NOT_AVAILABLE, -1])
     await follow(4, { currentLeaderEpoch: plane.replicas.partition('pets', 0).leaderEpoch })
     t.strictSame(await latest(), [ErrorCode.NONE, 4])
+  },
+)
+
+t.test("only a follower's fetch from an earlier offset wakes idle sessions", async (t) => {
+  const { send, follow, partition } = await createFixture(t)
+  await send(1)
+  await follow(2)
+  const { count } = partition.changes
+  await follow(2)
+  t.equal(partition.changes.count, count)
+  await follow(0)
+  t.ok(partition.changes.count > count)
+})
+
+t.test(
+  'under continuous writes, a fetching follower leaves the ISR only if it falls behind',
+  async (t) => {
+    for (const keepsUp of [true, false]) {
+      const { plane, send, follow, partition } = await createFixture(t)
+      startController(plane)
+      for (let round = 0; round < 12; round++) {
+        const previousEndOffset = partition.log.logEndOffset
+        await send(1)
+        await follow(keepsUp ? previousEndOffset : previousEndOffset / 2)
+        plane.clock.advance(5000)
+        await new Promise(setImmediate)
+      }
+      t.equal(partition.leadership.isInSync(2), keepsUp)
+      t.equal(plane.replicas.counts.isrShrinks, keepsUp ? 0 : 1)
+    }
   },
 )

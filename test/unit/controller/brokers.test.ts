@@ -303,6 +303,9 @@ t.test('AlterPartition updates the ISR', async (t) => {
   )
   cluster.apply(fence(cluster.context, cluster.state.brokers.get(3)!))
   t.equal(alter(isr(1, 3)).errorCode, ErrorCode.INELIGIBLE_REPLICA)
+  const { leaderEpoch } = cluster.partition('orders')
+  cluster.apply(fence(cluster.context, cluster.state.brokers.get(1)!))
+  t.equal(alter({ leaderEpoch, ...isr(1) }).errorCode, ErrorCode.FENCED_LEADER_EPOCH)
 })
 
 t.test('producer ids are allocated in blocks of 1000', async (t) => {

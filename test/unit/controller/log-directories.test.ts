@@ -1,4 +1,5 @@
 import t from 'tap'
+import { DirectoryId } from '../../../src/metadata/partition-record.js'
 import { ErrorCode } from '../../../src/protocol/errors.js'
 import { assertMatch } from '../../support/assert-match.js'
 import { Cluster, uuid } from './cluster.js'
@@ -78,4 +79,30 @@ t.test('directories are not recorded below metadata.version 3.7-IV2', async (t) 
   cluster.apply([{ type: 'FeatureLevelRecord', version: 0, data }])
   const { response, records } = cluster.request('AssignReplicasToDirs', { directories: [] })
   t.strictSame([response.errorCode, records], [ErrorCode.UNSUPPORTED_VERSION, []])
+})
+
+t.test('an unclean election skips a replica whose directory is offline', async (t) => {
+  const cluster = brokers(1, 2)
+  cluster.create('orders', -1, -1, {
+    assignments: [{ partitionIndex: 0, brokerIds: [1, 2] }],
+    configs: [{ name: 'unclean.leader.election.enable', value: 'true' }],
+  })
+  cluster.register(2, { logDirs: [uuid('dir of 2'), uuid('spare')] })
+  cluster.heartbeat(2, { offlineLogDirs: [uuid('dir of 2')] })
+  cluster.heartbeat(1, { wantFence: true })
+  t.equal(cluster.state.brokers.get(2)!.fenced, false)
+  t.equal(cluster.partition('orders').leader, -1)
+})
+
+t.test('a broker that registered before 3.7-IV2 gets new replicas as migrating', async (t) => {
+  const cluster = new Cluster()
+  const setMetadataVersion = (featureLevel: number) => {
+    const data = { name: 'metadata.version', featureLevel }
+    cluster.apply([{ type: 'FeatureLevelRecord', version: 0, data }])
+  }
+  setMetadataVersion(16)
+  cluster.start(1)
+  setMetadataVersion(30)
+  const { records } = cluster.assign('orders', 1)
+  assertMatch(t, records.at(-1), { data: { directories: [DirectoryId.MIGRATING] } })
 })

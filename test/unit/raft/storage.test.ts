@@ -11,7 +11,7 @@ import { LogView } from '../../../src/raft/core/log-view.js'
 import { recoverLog } from '../../../src/raft/log-recovery.js'
 import { METADATA_DIRECTORY } from '../../../src/raft/quorum.js'
 import { QuorumStateFile } from '../../../src/raft/quorum-state-file.js'
-import { buildDataBatch } from '../../../src/raft/records.js'
+import { buildDataBatch, entryBatches } from '../../../src/raft/records.js'
 import { SnapshotFiles } from '../../../src/raft/snapshot-files.js'
 import { Snapshots } from '../../../src/raft/snapshots.js'
 import { StorageLog } from '../../../src/raft/storage-log.js'
@@ -373,5 +373,25 @@ t.test('truncated records do not reappear after later appends', async (t) => {
     machine.crash()
     const after = open()
     t.ok(after.endOffset <= 2, `seed ${seed}: ${after.endOffset}`)
+  }
+})
+
+t.test('the batches of a snapshot have consecutive offsets, with or without voters', async (t) => {
+  for (const voters of [undefined, VoterSet.ofIds([1])]) {
+    const store = new SnapshotFiles(memoryDisk(), DIRECTORY)
+    const snapshots = new Snapshots(store, { bytes: 1000, ms: 1000 })
+    const id = { offset: 7, epoch: 2 }
+    const writer = snapshots.create(
+      id,
+      99,
+      voters,
+      () => 100,
+      () => {},
+    )
+    writer.append([Buffer.from('a'), Buffer.from('b')])
+    await writer.freeze()
+    const [header, data, footer] = entryBatches(snapshots.read(id, 0, 1000))
+    t.equal(data!.baseOffset, header!.endOffset)
+    t.equal(footer!.baseOffset, data!.endOffset)
   }
 })

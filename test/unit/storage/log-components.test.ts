@@ -162,6 +162,15 @@ t.test('leader epochs', async (t) => {
   t.strictSame(again.entries, [])
 })
 
+t.test('a return to an earlier leader epoch retains its start offset', async (t) => {
+  const cache = new LeaderEpochCache(new MemoryDisk(MEGABYTE), '/leader-epoch-checkpoint')
+  cache.assign(2, 0)
+  // The replica led epoch 4 without appending, and then fetches more records of epoch 2.
+  cache.assign(4, 10)
+  cache.assign(2, 10)
+  t.strictSame(cache.entries, [{ epoch: 2, startOffset: 0 }])
+})
+
 t.test('producer state', async (t) => {
   const HOUR_MS = 60 * 60 * 1000
   const config = () => ({ expirationMs: HOUR_MS, verifiesTransactions: false })

@@ -7,6 +7,7 @@ import { PartitionCoordinatorLog } from '../../../../src/broker/partition-coordi
 import { DiskError, type DiskFile } from '../../../../src/env/disk/disk.js'
 import { MemoryDisk } from '../../../../src/env/disk/memory-disk.js'
 import { ConfigResourceType } from '../../../../src/metadata/config/resource.js'
+import { DirectoryId } from '../../../../src/metadata/partition-record.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
 import { setBaseOffset, setPartitionLeaderEpoch } from '../../../../src/protocol/records/batch.js'
 import { assertMatch } from '../../../support/assert-match.js'
@@ -245,8 +246,10 @@ t.test('a truncation during a move also truncates the future log', async (t) => 
   await partition.truncateLog((log, done) => log.truncateTo(1, done))
   plane.electLeader(topicId, 0, plane.nodeId, [plane.nodeId])
   await plane.append('pets', batchOf('other'))
+  const reads = t.capture(partition.log, 'read', partition.log.read)
   controller.isPaused = false
   await waitForMove('/b')
+  t.equal(reads()[0]!.args[0], 1, 'the records before the truncation are not copied again')
   t.strictSame(await valuesOf(partition.log), ['x', 'other'])
 })
 
@@ -340,6 +343,29 @@ t.test('a partition stays in place when the target disk fails', async (t) => {
   t.strictSame(await valuesOf(plane.partition('pets').log), ['x', 'y', 'z'])
   t.equal(await move('/b'), ErrorCode.KAFKA_STORAGE_ERROR)
 })
+
+t.test(
+  'a replica whose source disk fails is reported as lost only after its copy has caught up',
+  async (t) => {
+    for (const hasCaughtUp of [true, false]) {
+      const disk = new FailingDisk(64 * MEGABYTE)
+      const { plane, controller, move, throttle, advance } = await createFixture(t, disk)
+      const topicId = plane.createTopic('pets')
+      for (const value of 'xyz') await plane.append('pets', batchOf(value.repeat(700_000)))
+      if (!hasCaughtUp) throttle('1000')
+      controller.isPaused = true
+      await move('/b')
+      await advance(300)
+      disk.failing = '/a/'
+      await t.rejects(plane.append('pets', batchOf('lost')))
+      await advance(300)
+      controller.isPaused = false
+      const { directories } = plane.metadata.topicsById.get(topicId)!.partitions.get(0)!
+      const source = plane.logs.directories[0]!.directoryId
+      t.strictSame(directories, [hasCaughtUp ? DirectoryId.LOST : source])
+    }
+  },
+)
 
 t.test('invalid moves are rejected', async (t) => {
   const { plane, move, describe } = await createFixture(t)

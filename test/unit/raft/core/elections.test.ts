@@ -348,3 +348,27 @@ t.test('an observer that grants a vote sets no election timer', async (t) => {
   t.equal(replica.stateName, 'unattached')
   t.ok(replica.core.wakeAtMs > replica.nowMs)
 })
+
+t.test('a candidate starts another pre-vote as soon as its election times out', async (t) => {
+  const replica = new TestReplica()
+  const [preVote] = replica.becomeProspective()
+  replica.respond(preVote!, vote({ epoch: 0 }))
+  t.equal(replica.stateName, 'candidate')
+  replica.advanceToNextTimer()
+  assertMatch(t, replica.sent(), [
+    { to: 2, request: { type: 'Vote', epoch: 1, preVote: true } },
+    { to: 3, request: { type: 'Vote', epoch: 1, preVote: true } },
+  ])
+})
+
+t.test('a new follower retains its vote only within the same epoch', async (t) => {
+  const storedVotes = (epoch: number) => {
+    const replica = new TestReplica()
+    replica.receive(voteRequest({ epoch: 1, candidateId: 2 }))
+    const effects = replica.receive(beginQuorumEpoch({ epoch, leaderId: 3, voterId: 1 }))
+    const persisted = effects.filter((effect) => effect.type === 'persist')
+    return persisted.map(({ state }) => state.votedKey?.id)
+  }
+  t.strictSame(storedVotes(1), [2])
+  t.strictSame(storedVotes(2), [undefined])
+})

@@ -1,10 +1,12 @@
 import t from 'tap'
 import { decode, encodeToBuffer } from '../../../../src/protocol/codec/index.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
+import { FetchResponse } from '../../../../src/protocol/schema/fetch.js'
 import type { RaftRequest, RaftResponse } from '../../../../src/raft/core/messages.js'
 import { buildDataBatch, entryBatches } from '../../../../src/raft/records.js'
 import { quorumApis } from '../../../../src/raft/wire/apis.js'
 import { assertMatch } from '../../../support/assert-match.js'
+import { fetchResponse } from '../../../support/raft/core/replica-fixture.js'
 
 const directory = (name: string) => Buffer.from(name.padEnd(16)).toString('base64url')
 const place = { epoch: 7, timestampMs: 1_700_000_000_000 }
@@ -115,4 +117,14 @@ t.test('messages that address other partitions are rejected', async (t) => {
     const other = { topicName: 'orders', name: 'orders', topic: 'orders', topicId: directory('x') }
     t.equal(decodeRequest({ topics: topics.map((topic) => ({ ...topic, ...other })) }), undefined)
   }
+})
+
+t.test('a Fetch response with null records has no batches', async (t) => {
+  const { encodeResponse, decodeResponse } = quorumApis.Fetch
+  const message = fetchResponse({})
+  const { max } = FetchResponse.versions
+  const bytes = encodeToBuffer(quorumApis.Fetch.response, max, encodeResponse(message))
+  const body = decode(FetchResponse, max, bytes).value
+  Object.assign(body.responses[0]!.partitions[0]!, { records: null })
+  t.strictSame(decodeResponse(body), message)
 })

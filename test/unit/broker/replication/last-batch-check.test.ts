@@ -1,0 +1,32 @@
+import t from 'tap'
+import { hasOtherLastBatch } from '../../../../src/broker/replication/last-batch-check.js'
+import { setPartitionLeaderEpoch } from '../../../../src/protocol/records/batch.js'
+import { buildBatch } from '../../../../src/protocol/records/builder.js'
+import { completed } from '../../../../src/util/completed.js'
+import {
+  logConfig,
+  managerOptions,
+  START_MS,
+  startManager,
+  TOPIC_ID,
+} from '../../../support/storage/storage-fixture.js'
+
+function tombstone(fields: { timestamp?: number; deleteHorizonMs?: number } = {}): Buffer {
+  const records = [{ key: Buffer.from('key'), value: null }]
+  const batch = buildBatch({ records, timestamp: START_MS, ...fields })
+  setPartitionLeaderEpoch(batch, 0, 0)
+  return batch
+}
+
+t.test('a delete horizon in the last batch is no divergence in a compacted log', async (t) => {
+  for (const compact of [true, false]) {
+    const manager = await startManager(managerOptions())
+    t.teardown(() => manager.close())
+    const options = { topicId: TOPIC_ID, config: logConfig({ compact }) }
+    const log = manager.getOrCreateLog({ topic: 'pets', partition: 0 }, options)
+    await completed((done) => log.appendAsFollower(tombstone(), done))
+    t.equal(await hasOtherLastBatch(log, tombstone()), false)
+    t.equal(await hasOtherLastBatch(log, tombstone({ deleteHorizonMs: START_MS + 1000 })), !compact)
+    t.equal(await hasOtherLastBatch(log, tombstone({ timestamp: START_MS + 1 })), true)
+  }
+})
