@@ -22,6 +22,7 @@ const OFFSET_FETCH_TIMEOUT_MS = 5000
 const OPTIONAL_OFFSET_FETCH_TIMEOUT_MS = 1000
 /** Maximum wait in ms of a withheld fetch. kafkajs sends heartbeats only between fetches. */
 const WITHHELD_WAIT_MS = 50
+const WAIT_STEP_MS = 10
 
 /** The heartbeats of groups with server-side assignment, with which members also join and leave. */
 const EPOCH_HEARTBEATS: ReadonlySet<number> = new Set([
@@ -234,12 +235,20 @@ export class RemovedMembers implements RequestInterceptor {
   #offsetFetch(peer: Peer, proceed: Proceed): Response {
     const members = this.#current().filter((each) => each.newMemberId && each.peers.has(peer))
     if (members.length === 0) return proceed()
-    return pause(this.clock, WITHHELD_WAIT_MS).then(() => {
+    for (const member of members) member.deadlineMs = this.clock.monotonicMs() + REJOIN_TIMEOUT_MS
+    return this.#awaitObsoleteFetches().then(() => {
       for (const member of members) {
         if (this.#absentees.delete(member)) this.watch.completeRejoin(member.newMemberId!)
       }
       return proceed()
     })
+  }
+
+  /** Waits in steps: after a stall of the event loop, one timer would fire before the sockets are read. */
+  async #awaitObsoleteFetches(): Promise<void> {
+    for (let ms = 0; ms < WITHHELD_WAIT_MS; ms += WAIT_STEP_MS) {
+      await pause(this.clock, WAIT_STEP_MS)
+    }
   }
 
   #withClientId({ context }: Exchange): readonly Absentee[] {

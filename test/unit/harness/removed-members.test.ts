@@ -20,7 +20,8 @@ const offsetFetchOf = (name: string) => ({ topics: [{ name, partitionIndexes: [0
 
 function watchedBroker() {
   const time = { ms: 0 }
-  const after = (_: number, callback: () => void) => callback()
+  // As after a stall, every timer is due in the next event-loop iteration.
+  const after = (_: number, callback: () => void) => globalThis.setImmediate(callback)
   const clock = { monotonicMs: () => time.ms, after } as unknown as Clock
   const watch = new FetchWatch(clock)
   const removed = new RemovedMembers(
@@ -78,7 +79,7 @@ function twoRemovedConsumers() {
   const rejoinBilling = async (topic = 'orders'): Promise<void> => {
     coordinator('SyncGroup', { groupId: 'billing', memberId: 'b2' })
     coordinator('OffsetFetch', offsetFetchOf(topic))
-    await setImmediate()
+    while (removed.isRejoining('b2')) await setImmediate()
   }
   return { time, removed, remove, billing, mailer, rejoinBilling }
 }
@@ -100,6 +101,16 @@ t.test('a member that is slow to request its offsets stays fenced', async (t) =>
   t.ok(removed.isRejoining('new'))
   time.ms += 20_000
   t.notOk(reader('Fetch', FETCH), 'it may have set its position itself')
+})
+
+t.test('a fetch that arrives during a stall at the end of a rejoin is withheld', async (t) => {
+  const { removed, coordinator, reader } = removedConsumer()
+  coordinator('SyncGroup', { memberId: 'new' })
+  coordinator('OffsetFetch', offsetFetchOf('orders'))
+  await setImmediate()
+  t.ok(reader('Fetch', FETCH))
+  while (removed.isRejoining('new')) await setImmediate()
+  t.notOk(reader('Fetch', FETCH))
 })
 
 t.test('a member that sets its own offsets is not expected to request them', async (t) => {
