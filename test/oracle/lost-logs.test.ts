@@ -3,6 +3,7 @@ import fs from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import { ApiKey } from '../../src/protocol/api-keys.js'
+import { setBaseOffset } from '../../src/protocol/records/batch.js'
 import { startApacheKafka } from '../support/apache-kafka/apache-kafka.js'
 import { snippetsOf } from '../support/doc-snippets.js'
 import { freePorts } from '../support/ports.js'
@@ -16,6 +17,8 @@ const PAGE = 'docs/log-directories.md'
 const SESSION = { 'broker.session.timeout.ms': 3000, 'broker.heartbeat.interval.ms': 300 }
 const TIMEOUT_MS = 90_000
 
+type Implementation = 'samsa' | 'Apache Kafka'
+
 /** A controller and the brokers 1 and 2, with the topic `orders` on both. */
 class Cluster {
   readonly nodes = new Map<number, Samsa>()
@@ -28,11 +31,17 @@ class Cluster {
     this.#directory = temporaryDirectory(t)
   }
 
-  static async start(t: Test, controller: 'samsa' | 'Apache Kafka'): Promise<Cluster> {
+  static async start(
+    t: Test,
+    controller: Implementation,
+    broker2: Implementation = 'samsa',
+  ): Promise<Cluster> {
     const cluster = new Cluster(t, await freePorts(3))
     if (controller === 'samsa') await cluster.start(CONTROLLER)
     else await cluster.startKafka(CONTROLLER)
-    for (const id of [2, 1]) await cluster.start(id)
+    if (broker2 === 'samsa') await cluster.start(2)
+    else await cluster.startKafka(2)
+    await cluster.start(1)
     await cluster.shell('samsa topics create orders --replicas 2 --set min.insync.replicas=2')
     await cluster.produce('a', 'b')
     return cluster
@@ -42,8 +51,8 @@ class Cluster {
     return join(this.#directory, `${id}`, 'data', name)
   }
 
-  launch(id: number): Samsa {
-    const settings = Object.entries(this.#properties(id)).flatMap((pair) => [
+  launch(id: number, overrides: object = {}): Samsa {
+    const settings = Object.entries({ ...this.#properties(id), ...overrides }).flatMap((pair) => [
       '--set',
       pair.join('='),
     ])
@@ -198,3 +207,22 @@ t.test('records that a restored backup lacks can be recovered from a stray log',
   t.equal(await cluster.values(), 'abcdcd', 'Apache Kafka opens the directory')
   t.equal(await exportStray(), before, 'and keeps the stray log')
 })
+
+t.test(
+  'a diverged follower truncates before an Apache Kafka leader adds it to the ISR',
+  async (t) => {
+    const cluster = await Cluster.start(t, 'samsa', 'Apache Kafka')
+    const segmentOf = (id: number) => cluster.path(id, `orders-0/${'0'.repeat(20)}.log`)
+    await cluster.waitForIsr(2)
+    await cluster.nodes.get(1)!.kill('SIGKILL')
+    await cluster.waitForIsr(1)
+    // A killed leader can have such a batch, which no follower has fetched.
+    const unreplicated = fs.readFileSync(segmentOf(1))
+    setBaseOffset(unreplicated, 0, 2)
+    fs.appendFileSync(segmentOf(1), unreplicated)
+    // If the leader accepts a fetch at its log end offset, the follower cannot truncate for this time.
+    cluster.launch(1, { 'replica.fetch.wait.max.ms': 20_000 })
+    await cluster.waitForIsr(2)
+    t.strictSame(fs.readFileSync(segmentOf(1)), fs.readFileSync(segmentOf(2)))
+  },
+)

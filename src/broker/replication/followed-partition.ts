@@ -11,6 +11,12 @@ import type { Partition } from '../partition.js'
 import { divergingOffset, restartOffsetFor } from './follower-truncation.js'
 import type { TruncationGuard } from './truncation-guard.js'
 
+/**
+ * A fetch offset after the end of any log. The leader responds with the end offset of the follower's last
+ * epoch, as for any diverged log, and records no progress.
+ */
+const AFTER_ANY_LOG = Number.MAX_SAFE_INTEGER
+
 /** The position from which a follower fetches. */
 export interface FetchPosition {
   readonly fetchOffset: number
@@ -31,17 +37,22 @@ export interface LeaderOffsets {
 /**
  * Applies the leader's fetch responses to a follower's log, for one leader epoch (Kafka's
  * `ReplicaFetcherThread`).
+ *
+ * A restarted follower fetches its own last batch for a comparison. The leader takes that fetch offset for the
+ * follower's log end offset, and could add it to the ISR. The follower therefore first truncates by epochs.
  */
 export class FollowedPartition {
   readonly leaderEpoch: number
   #lag: number | undefined
+  /** Whether the leader's epochs are known to require no further truncation. */
+  #isTruncated = false
 
   constructor(
     readonly partition: Partition,
     private readonly guard: TruncationGuard,
   ) {
     this.leaderEpoch = partition.leaderEpoch
-    if (!guard.needsComparison(partition)) guard.markCompared(partition)
+    if (partition.isInIsr || !guard.needsComparison(partition)) guard.markCompared(partition)
   }
 
   /** False after any leader epoch change, even with the same leader. */
@@ -55,12 +66,9 @@ export class FollowedPartition {
   }
 
   get position(): FetchPosition {
-    const { log } = this.partition
-    const { logEndOffset, logStartOffset, latestEpoch = -1 } = log
+    const { logStartOffset, latestEpoch = -1 } = this.partition.log
     return {
-      fetchOffset: this.guard.needsComparison(this.partition)
-        ? log.lastBatchOffset()
-        : logEndOffset,
+      fetchOffset: this.#fetchOffset(),
       logStartOffset,
       currentLeaderEpoch: this.leaderEpoch,
       lastFetchedEpoch: latestEpoch,
@@ -79,8 +87,7 @@ export class FollowedPartition {
     invariant(!(this.isCurrent && partition.isLeader), 'a leader never follows another replica')
     const { divergingEpoch, highWatermark, logStartOffset } = response
     if (divergingEpoch.epoch >= 0) {
-      const { epoch, endOffset } = divergingEpoch
-      await this.guard.truncateTo(partition, divergingOffset(partition.log, epoch, endOffset))
+      await this.#truncate(response)
       return false
     }
     if (this.guard.needsComparison(partition)) {
@@ -92,7 +99,7 @@ export class FollowedPartition {
     if (position.fetchOffset !== partition.log.nextOffset) return false
     const records = response.records && appendableBatches(response.records, this.leaderEpoch)
     if (this.#hasUnverifiableTail(logStartOffset, records)) {
-      await this.guard.restartAt(this.partition, logStartOffset)
+      await this.#restartAt(logStartOffset)
       return false
     }
     if (records?.length) await this.#append(records)
@@ -106,9 +113,29 @@ export class FollowedPartition {
   async reset({ startOffset, endOffset }: LeaderOffsets): Promise<void> {
     const own = this.partition.log.logEndOffset
     if (endOffset < own) await this.guard.truncateTo(this.partition, endOffset)
-    else if (startOffset > own) await this.guard.restartAt(this.partition, startOffset)
+    else if (startOffset > own) await this.#restartAt(startOffset)
     // The leader has deleted the last batch.
     else this.guard.markCompared(this.partition)
+  }
+
+  #fetchOffset(): number {
+    const { log } = this.partition
+    if (!this.guard.needsComparison(this.partition)) return log.logEndOffset
+    return this.#isTruncated ? log.lastBatchOffset() : AFTER_ANY_LOG
+  }
+
+  async #truncate({ divergingEpoch, logStartOffset }: LeaderResponse): Promise<void> {
+    const { log } = this.partition
+    if (log.logEndOffset < logStartOffset) return this.#restartAt(logStartOffset)
+    const { epoch, endOffset } = divergingEpoch
+    this.#isTruncated = epoch === log.latestEpoch && endOffset >= log.nextOffset
+    if (this.#isTruncated) return
+    await this.guard.truncateTo(this.partition, divergingOffset(log, epoch, endOffset))
+  }
+
+  /** Empties the log. It needs no copy, because retention or DeleteRecords has deleted all its offsets. */
+  #restartAt(offset: number): Promise<void> {
+    return this.partition.truncateLog((log, done) => log.truncateFullyAndStartAt(offset, done))
   }
 
   /**
@@ -128,7 +155,7 @@ export class FollowedPartition {
     const { log } = this.partition
     const restartOffset = restartOffsetFor(log, records)
     if (restartOffset !== undefined) {
-      await this.guard.restartAt(this.partition, restartOffset)
+      await this.#restartAt(restartOffset)
       if (!this.isCurrent) return
     }
     await this.partition.appendFetched(records)

@@ -29,8 +29,8 @@ export class TruncationGuard {
   constructor(private readonly options: TruncationGuardOptions) {}
 
   /** Returns whether a follower must first fetch its own last batch, for {@link compareLastBatch}. */
-  needsComparison({ log, isInIsr }: Partition): boolean {
-    if (this.options.isInMemory || isInIsr || this.#compared.has(log)) return false
+  needsComparison({ log }: Partition): boolean {
+    if (this.options.isInMemory || this.#compared.has(log)) return false
     return log.logStartOffset < log.logEndOffset && log.logEndOffset === log.nextOffset
   }
 
@@ -68,16 +68,6 @@ export class TruncationGuard {
     })
   }
 
-  /** Empties a log that ends before the leader's log starts. A trusted leader has deleted the same records. */
-  restartAt(partition: Partition, offset: number): Promise<void> {
-    return partition.truncateLog((log, done) => {
-      if (!this.#isLeaderTrusted(partition, log.nextOffset - 1)) {
-        this.#setAside(partition, log, log.logStartOffset)
-      }
-      log.truncateFullyAndStartAt(offset, done)
-    })
-  }
-
   /** Returns whether the leader must have received the record at `offset` if that was ever committed. */
   #isLeaderTrusted({ log, image }: Partition, offset: number): boolean {
     const epoch = log.epochForOffset(offset) ?? -1
@@ -85,7 +75,11 @@ export class TruncationGuard {
     return epoch >= this.options.elections.firstTrustedEpoch(image) && epoch <= image.leaderEpoch
   }
 
-  /** A truncation that follows waits for the copy, and fails if the copy does. */
+  /**
+   * Starts the copy. A truncation that follows waits for it, and fails if it does.
+   *
+   * @throws Error if the disk has no space for the copy
+   */
   #setAside(
     { name, leader, leaderEpoch, settings }: Partition,
     log: Log,
@@ -97,7 +91,6 @@ export class TruncationGuard {
     // A leader with a damaged epoch checkpoint can cause endless truncations, which must not fill the disk.
     const copy = this.#copies.get(log)
     if (copy?.leaderEpoch === leaderEpoch && copy.firstOffset <= firstOffset) return
-    this.#copies.set(log, { leaderEpoch, firstOffset })
     const fields = { partition: name, firstOffset, lastOffset }
     const problem =
       `The leader of ${name}, broker ${leader}, lacks this replica's records at offsets ` +
@@ -105,12 +98,13 @@ export class TruncationGuard {
     if (isInMemory || settings.allowsUncleanElection) {
       const reason = isInMemory ? 'the log is in memory' : 'unclean.leader.election.enable is true'
       logger.warn(fields, `${problem} Discarding them, because ${reason}`)
-      return
+    } else {
+      log.copyToStrayLog(firstOffset, (strayLog) => {
+        const remedy = describeRecovery(log.topic, strayLog)
+        logger.error({ ...fields, strayLog }, `${problem} They are kept in a stray log. ${remedy}`)
+      })
     }
-    log.copyToStrayLog(firstOffset, (strayLog) => {
-      const remedy = describeRecovery(log.topic, strayLog)
-      logger.error({ ...fields, strayLog }, `${problem} They are kept in a stray log. ${remedy}`)
-    })
+    this.#copies.set(log, { leaderEpoch, firstOffset })
   }
 }
 
@@ -119,6 +113,7 @@ function describeRecovery(topic: string, path: string): string {
     return `Clients cannot produce to this topic. To read the records, run: samsa decode "${path}"`
   }
   return (
+    'An import may create duplicates, because producers retry the records that a crash left unacknowledged. ' +
     'Other replicas may report the same records. To append them to the topic again, run once: ' +
     `samsa decode --export "${path}" | samsa import ${topic} - --bootstrap HOST:PORT`
   )

@@ -113,6 +113,8 @@ async function followerStartingInLastBatch(t: Teardown) {
   const followed = new FollowedPartition(broker.partition, guard)
   const applyBatches = (...batches: Buffer[]) =>
     cluster.world.run(followed.applyResponse(followed.position, responseOf(...batches)))
+  const epochEnd = { ...responseOf(), divergingEpoch: { epoch: 0, endOffset: 2 } }
+  await cluster.world.run(followed.applyResponse(followed.position, epochEnd))
   return { log: broker.partition.log, followed, errors, applyBatches }
 }
 
@@ -198,13 +200,13 @@ for (const { when, leaders, highWatermark, isKept } of TRUNCATIONS) {
   })
 }
 
-t.test('an emptied log is kept only if the leader may never have had its records', async (t) => {
-  for (const leaders of [[1], [-1, 1]]) {
-    const { world, broker } = await followerAfter(t, leaders)
-    broker.partition.followLeader(2, 0)
-    await world.run(broker.guard.restartAt(broker.partition, 5))
-    assertMatch(t, broker.errors, leaders.includes(-1) ? [{ firstOffset: 0, lastOffset: 1 }] : [])
-  }
+t.test("records before the leader's log start offset are discarded", async (t) => {
+  const { world, broker } = await followerAfter(t, [-1, 1])
+  broker.partition.followLeader(2, 0)
+  const followed = new FollowedPartition(broker.partition, broker.guard)
+  await world.run(followed.reset({ startOffset: 5, endOffset: 5 }))
+  t.equal(broker.partition.log.logStartOffset, 5)
+  t.strictSame(broker.errors, [])
 })
 
 t.test('with unclean elections enabled, records are discarded with a warning', async (t) => {
