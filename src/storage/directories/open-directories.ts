@@ -1,6 +1,6 @@
 import { type Disk, DiskError, type DiskLock } from '../../env/disk/disk.js'
 import { randomUuid } from '../../env/random.js'
-import { META_PROPERTIES_FILE, parentOf } from '../file-names.js'
+import { isDeletedDirectoryName, META_PROPERTIES_FILE, parentOf } from '../file-names.js'
 import { CleanShutdownFile } from './clean-shutdown.js'
 import { DataDirectory, LOST_DIRECTORY_ID } from './data-directory.js'
 import type { LogManagerOptions } from './log-manager.js'
@@ -143,6 +143,7 @@ function format(
       const content = encodeMetaProperties({ clusterId, nodeId, directoryId })
       disk.replaceFileSync(`${path}/${META_PROPERTIES_FILE}`, content)
     }
+    if (path === metadataPath(options)) removeUnfinishedCopies(disk, path)
     const hadCleanShutdown = new CleanShutdownFile(disk, path).exists
     // Probing with an existing file leaves nothing behind.
     const isCaseInsensitive =
@@ -160,6 +161,19 @@ function format(
     rethrowIfFatal(options, path, error)
     lock.release()
     return offlineDirectory(disk, path)
+  }
+}
+
+/**
+ * Removes each `*-delete` directory whose partition also has a log here. It may be an interrupted stray copy
+ * that leaves no space for the metadata log. The others stay until the start can no longer be refused.
+ */
+function removeUnfinishedCopies(disk: Disk, directory: string): void {
+  const entries = disk.list(directory) ?? []
+  const names = new Set(entries.map(({ name }) => name))
+  for (const { name, isDirectory } of entries) {
+    if (!isDirectory || !isDeletedDirectoryName(name)) continue
+    if (names.has(name.slice(0, name.lastIndexOf('.')))) disk.remove(`${directory}/${name}`)
   }
 }
 

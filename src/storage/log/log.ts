@@ -247,6 +247,8 @@ export interface Log {
   /**
    * Copies the batches from `offset` on to a durable stray log. A later truncation waits for the copy. If the
    * copy fails, the log goes offline, and `onCopied` is not called.
+   *
+   * @throws Error if the disk has no space for the copy, which leaves the log online; KafkaError if it is offline
    */
   copyToStrayLog(offset: number, onCopied: (path: string) => void): void
   /** Empties the log and restarts it at `offset`, for a follower that is too far behind or a raft snapshot. */

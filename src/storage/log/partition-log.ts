@@ -30,7 +30,7 @@ import { LogReader } from './log-reader.js'
 import { LogTruncation } from './log-truncation.js'
 import { LogWriter } from './log-writer.js'
 import { writeDerivedFiles } from './small-log.js'
-import { writeStrayCopy } from './stray-copy.js'
+import { requireSpaceForCopy, writeStrayCopy } from './stray-copy.js'
 
 /**
  * The disk-based {@link Log}. It delegates reading, writing and pruning, and serializes the operations that
@@ -260,6 +260,8 @@ export class PartitionLog implements Log, AvailabilityOwner {
   }
 
   copyToStrayLog(offset: number, onCopied: (path: string) => void): void {
+    this.availability.requireOnline()
+    this.availability.attempt(() => requireSpaceForCopy(this.#context.disk, this, offset))
     const copy = async (): Promise<void> =>
       onCopied(await writeStrayCopy(this.#context, this, offset))
     this.#exclusively(copy, () => {})

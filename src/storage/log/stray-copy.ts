@@ -1,4 +1,4 @@
-import type { Disk } from '../../env/disk/disk.js'
+import { type Disk, DiskError } from '../../env/disk/disk.js'
 import { completed } from '../../util/completed.js'
 import {
   deletedDirectoryName,
@@ -13,40 +13,73 @@ import type { LogContext, LogLocation } from './log-context.js'
 import { encodePartitionMetadata, type LogFiles } from './log-files.js'
 
 const CHUNK_BYTES = 1024 * 1024
+/** The space in bytes that a copy must leave for the metadata log and the checkpoints. */
+const RESERVED_BYTES = 1024 * 1024
 
 interface CopiedLog extends LogLocation {
   readonly topicId: string | undefined
   readonly files: LogFiles
 }
 
+/** @throws Error with a message for the user if a copy from `offset` on would fill the disk; DiskError */
+export function requireSpaceForCopy(disk: Disk, log: CopiedLog, offset: number): void {
+  let bytes = RESERVED_BYTES
+  for (const segment of segmentsFrom(log, offset))
+    bytes += segment.size - segment.positionOf(offset)
+  const { usableBytes } = disk.space(log.logDirectory)
+  if (bytes <= usableBytes) return
+  throw new Error(
+    `The leader lacks the records from offset ${offset} on. Copying them to a stray log needs ${bytes} bytes, ` +
+      `but ${log.logDirectory} has ${usableBytes}. Free disk space to resume replication.`,
+  )
+}
+
 /**
  * Copies a log's batches from `offset` on to a new, durable stray log. The log must not change meanwhile.
  *
  * @returns the path of the stray log
- * @throws DiskError
+ * @throws DiskError, after removing the unfinished copy
  */
 export async function writeStrayCopy(
   { disk, random }: LogContext,
-  { logDirectory, topic, partition, topicId, files: { segments } }: CopiedLog,
+  log: CopiedLog,
   offset: number,
 ): Promise<string> {
+  const { logDirectory, topic, partition } = log
   const id = uniqueId(random)
   // With this name, the next start removes an interrupted copy.
   const unfinished = `${logDirectory}/${deletedDirectoryName(topic, partition, id)}`
-  disk.makeDirectory(unfinished)
+  const stray = `${logDirectory}/${strayDirectoryName(topic, partition, id)}`
+  try {
+    await copyLog(disk, log, offset, unfinished)
+    disk.rename(unfinished, stray)
+    await completed((done) => disk.flushDirectory(logDirectory, done))
+    return stray
+  } catch (error) {
+    // The removal can fail too, but the first error is the cause.
+    for (const path of [unfinished, stray]) await new Promise((done) => disk.discard(path, done))
+    if (!(error instanceof DiskError)) throw error
+    const message = `Failed to copy the records from offset ${offset} on to the stray log ${stray}: ${error.message}`
+    throw new DiskError(error.code, message, { cause: error })
+  }
+}
+
+function segmentsFrom({ files: { segments } }: CopiedLog, offset: number): LogSegment[] {
+  return segments.all.slice(Math.max(0, segments.indexOf(offset)))
+}
+
+async function copyLog(disk: Disk, log: CopiedLog, offset: number, target: string): Promise<void> {
+  const { topicId } = log
+  disk.makeDirectory(target)
   if (topicId !== undefined) {
-    const path = `${unfinished}/${PARTITION_METADATA_FILE}`
+    const path = `${target}/${PARTITION_METADATA_FILE}`
     await completed((done) => disk.replaceFile(path, encodePartitionMetadata(topicId), done))
   }
-  for (const segment of segments.all.slice(Math.max(0, segments.indexOf(offset)))) {
-    const path = `${unfinished}/${fileName(segment.baseOffset, LOG_SUFFIX)}`
+  for (const segment of segmentsFrom(log, offset)) {
+    const path = `${target}/${fileName(segment.baseOffset, LOG_SUFFIX)}`
     await copySegment(disk, segment, segment.positionOf(offset), path)
   }
-  await completed((done) => disk.flushDirectory(unfinished, done))
-  const stray = `${logDirectory}/${strayDirectoryName(topic, partition, id)}`
-  disk.rename(unfinished, stray)
-  await completed((done) => disk.flushDirectory(logDirectory, done))
-  return stray
+  await completed((done) => disk.flushDirectory(target, done))
 }
 
 async function copySegment(

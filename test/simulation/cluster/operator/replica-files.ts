@@ -37,10 +37,10 @@ export function recordsOfBatches(bytes: Buffer): string[] {
   return records.map(({ offset, value }) => `${offset} ${value}`)
 }
 
-/** Describes every file under a path, except for the metadata log, which any start extends. */
+/** Describes every file under a path, except for the metadata log and unfinished copies, which any start changes. */
 export function describeFiles(disk: Disk, path: string): string[] {
   const stat = disk.stat(path)
-  if (stat === undefined || path.endsWith('/__cluster_metadata-0')) return []
+  if (stat === undefined || /(\/__cluster_metadata-0|-delete)$/.test(path)) return []
   if (!stat.isDirectory) return [`${path} ${disk.readFile(path)!.toString('base64')}`]
   const names = disk.list(path)!.map(({ name }) => name)
   return [path, ...names.sort().flatMap((name) => describeFiles(disk, `${path}/${name}`))]
