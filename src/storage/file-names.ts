@@ -26,6 +26,8 @@ export const RECOVERY_POINT_FILE = 'recovery-point-offset-checkpoint'
 export const LOG_START_FILE = 'log-start-offset-checkpoint'
 export const HIGH_WATERMARK_FILE = 'replication-offset-checkpoint'
 export const CLEANER_OFFSET_FILE = 'cleaner-offset-checkpoint'
+/** Exists while the high watermark checkpoint may list a log that the broker itself has removed. */
+export const REMOVAL_MARKER_FILE = '.samsa_removing'
 export const CLEAN_SHUTDOWN_FILE = '.kafka_cleanshutdown'
 
 /** The directory of a deleted log, until its files are deleted. */

@@ -5,6 +5,7 @@ import {
   HIGH_WATERMARK_FILE,
   LOG_START_FILE,
   RECOVERY_POINT_FILE,
+  REMOVAL_MARKER_FILE,
 } from '../file-names.js'
 import type { PartitionLog } from '../log/partition-log.js'
 import { type CheckpointEntry, OffsetCheckpoint } from './offset-checkpoint.js'
@@ -20,12 +21,16 @@ export class Checkpoints {
   readonly #requested = new Set<CheckpointKind>()
   #inFlight: Promise<void> = Promise.resolve()
   #next: Promise<void> | undefined
+  readonly #markerPath: string
+  /** Number of listed logs that this process has removed. */
+  #removals = 0
 
   constructor(
-    disk: Disk,
-    directory: string,
+    private readonly disk: Disk,
+    private readonly directory: string,
     private readonly logs: ReadonlySet<PartitionLog>,
   ) {
+    this.#markerPath = `${directory}/${REMOVAL_MARKER_FILE}`
     this.files = {
       recoveryPoint: new OffsetCheckpoint(disk, `${directory}/${RECOVERY_POINT_FILE}`),
       logStartOffset: new OffsetCheckpoint(disk, `${directory}/${LOG_START_FILE}`),
@@ -37,6 +42,25 @@ export class Checkpoints {
   /** Returns whether a restart could find an offset above 0 for the partition in any file. */
   has({ topic, partition }: TopicPartition): boolean {
     return ALL_KINDS.some((kind) => this.files[kind].has(topic, partition))
+  }
+
+  /** Whether the high watermark checkpoint may list logs that the broker itself has removed. */
+  get listsRemovedLogs(): boolean {
+    return this.disk.stat(this.#markerPath) !== undefined
+  }
+
+  /**
+   * Sets {@link listsRemovedLogs} durably until the next write. Call it before renaming a log's directory.
+   * After a crash, the log would otherwise look like a lost log of a recreated topic.
+   *
+   * @throws DiskError
+   */
+  beforeRemoval({ topic, partition }: TopicPartition): void {
+    if (!this.files.highWatermark.lists(topic, partition)) return
+    this.#removals++
+    if (this.listsRemovedLogs) return
+    this.disk.writeFile(this.#markerPath, Buffer.alloc(0))
+    this.disk.syncDirectory(this.directory)
   }
 
   /**
@@ -60,7 +84,10 @@ export class Checkpoints {
       const entries = this.#entries(kind)
       // Most directories have no compacted log and never need the cleaner's file.
       if (kind === 'cleanedTo' && entries.length === 0 && this.files[kind].isEmpty) continue
+      const removals = this.#removals
       await this.files[kind].write(entries)
+      const isCurrent = kind === 'highWatermark' && removals === this.#removals
+      if (isCurrent && this.listsRemovedLogs) this.disk.remove(this.#markerPath)
     }
   }
 

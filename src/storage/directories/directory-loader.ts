@@ -80,7 +80,8 @@ export async function loadDirectory(
   directory.isLoaded = true
   // Otherwise the next startup would apply the stale offsets to records written from now on.
   const all = [recoveryPoints, logStarts, highWatermarks, cleanedOffsets]
-  if (all.some((offsets) => isAhead(offsets, endOffsets))) await directory.checkpoints.write()
+  const isStale = all.some((offsets) => isAhead(offsets, endOffsets))
+  if (isStale || directory.checkpoints.listsRemovedLogs) await directory.checkpoints.write()
   if (done === 0) return
   logger.info(
     { directory: path, logs: done, hadCleanShutdown, tookMs: nowMs() - startedMs },

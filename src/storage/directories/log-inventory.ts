@@ -39,7 +39,7 @@ export function takeInventory(
 
 function checkpointedLogs({ checkpoints }: DataDirectory): Iterable<string> {
   try {
-    return checkpoints.files.highWatermark.read().keys()
+    return checkpoints.listsRemovedLogs ? [] : checkpoints.files.highWatermark.read().keys()
   } catch {
     // Loading the directory reports an unreadable or malformed checkpoint.
     return []

@@ -203,6 +203,7 @@ export class LogRemoval {
     const name = deletedDirectoryName(log.topic, log.partition, uniqueId(random))
     const path = `${directory.path}/${name}`
     try {
+      directory.checkpoints.beforeRemoval(log)
       disk.rename(log.directory, path, { failIfInUse: true })
     } catch (error) {
       if (error instanceof DiskError && error.code === 'EBUSY') return error

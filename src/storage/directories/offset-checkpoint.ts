@@ -17,8 +17,8 @@ export interface CheckpointEntry {
 export class OffsetCheckpoint {
   /** The file's content as last read or written; empty if there is no file. */
   #content = ''
-  /** The partitions that the file may list with an offset above 0, including those of a write in flight. */
-  #partitions = new Set<string>()
+  /** The highest offset that the file may list for each partition, including those of a write in flight. */
+  #offsets = new Map<string, number>()
 
   constructor(
     private readonly disk: Disk,
@@ -31,7 +31,12 @@ export class OffsetCheckpoint {
 
   /** Returns whether a restart could find an offset above 0 for the partition in this file. */
   has(topic: string, partition: number): boolean {
-    return this.#partitions.has(logDirectoryName(topic, partition))
+    return (this.#offsets.get(logDirectoryName(topic, partition)) ?? 0) > 0
+  }
+
+  /** Returns whether a restart could find the partition in this file, with any offset. */
+  lists(topic: string, partition: number): boolean {
+    return this.#offsets.has(logDirectoryName(topic, partition))
   }
 
   /**
@@ -43,7 +48,7 @@ export class OffsetCheckpoint {
     const text = this.disk.readFile(this.path)?.toString('utf8') ?? ''
     this.#content = text
     const offsets = parse(text, this.path)
-    this.#partitions = new Set([...offsets.keys()].filter((name) => offsets.get(name) !== 0))
+    this.#offsets = new Map(offsets)
     return offsets
   }
 
@@ -55,13 +60,15 @@ export class OffsetCheckpoint {
   async write(entries: readonly CheckpointEntry[]): Promise<void> {
     const content = format(entries)
     if (content === this.#content) return
-    const partitions = entries
-      .filter(({ offset }) => offset > 0)
-      .map(({ topic, partition }) => logDirectoryName(topic, partition))
-    for (const name of partitions) this.#partitions.add(name)
+    const offsets = new Map<string, number>()
+    for (const { topic, partition, offset } of entries) {
+      const name = logDirectoryName(topic, partition)
+      offsets.set(name, offset)
+      this.#offsets.set(name, Math.max(offset, this.#offsets.get(name) ?? 0))
+    }
     await completed((done) => this.disk.replaceFile(this.path, Buffer.from(content), done))
     this.#content = content
-    this.#partitions = new Set(partitions)
+    this.#offsets = offsets
   }
 }
 

@@ -84,6 +84,7 @@ export async function setAside(
   const { disk } = context
   const own = [...strays].filter(([log]) => log.directory === directory)
   for (const [log, reason] of own) {
+    log.directory.checkpoints.beforeRemoval(log)
     // An operator could neither restore nor delete a stray log in memory.
     if (disk.isMemoryStore) disk.remove(log.path)
     else markStray(context, log, log.path, reason)

@@ -6,6 +6,7 @@ import {
   logDirectoryName,
   META_PROPERTIES_FILE,
   PARTITION_METADATA_FILE,
+  REMOVAL_MARKER_FILE,
   TEMPORARY_SUFFIX,
 } from '../file-names.js'
 
@@ -19,6 +20,7 @@ const UNFORMATTED_FILES: readonly string[] = [
   '.samsa.sock',
   'lost+found',
   CLEAN_SHUTDOWN_FILE,
+  REMOVAL_MARKER_FILE,
   `${META_PROPERTIES_FILE}${TEMPORARY_SUFFIX}`,
 ]
 

@@ -1,6 +1,7 @@
 import t from 'tap'
 import { type Disk, DiskError } from '../../../src/env/disk/disk.js'
 import { ErrorCode } from '../../../src/protocol/errors.js'
+import { openLogManager } from '../../../src/storage/directories/disk-log-manager.js'
 import { completed } from '../../../src/util/completed.js'
 import {
   append,
@@ -107,4 +108,21 @@ t.test('a copy of a truncated log does not keep the index of its former records'
   await first.manager.close()
   first.disk.writeFile(`${PATH}/${'0'.repeat(20)}.log`, Buffer.alloc(0))
   await t.resolves(fill(await open(first.options)))
+})
+
+t.test('only a log that the broker has not removed itself counts as deleted', async (t) => {
+  const first = await open()
+  await append(first.log, batchOf(['a']))
+  await first.manager.close()
+  const { options, disk, manager, log } = await open(first.options)
+  manager.deleteLog(log.topic, log.partition)
+  const recreated = manager.getOrCreateLog(log, { topicId: log.topicId!, config: log.config })
+  t.equal(disk.stat(log.directory), undefined)
+  t.equal(manager.takeInventory().deleted.size, 0, 'before the next checkpoint')
+
+  await append(recreated, batchOf(['b']))
+  await manager.close()
+  disk.remove(recreated.directory)
+  const restarted = await openLogManager(options)
+  t.strictSame([...restarted.takeInventory().deleted.keys()], ['orders-0'])
 })
