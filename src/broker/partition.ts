@@ -38,6 +38,8 @@ export interface PartitionOptions extends LeadershipOptions {
   readonly log: Log
   /** Validates and compresses large batches off the event loop. */
   readonly executor: Executor
+  /** Returns whether the broker is finishing its replication before a shutdown. */
+  readonly isDraining: () => boolean
   /** Called when the log end offset, high watermark or low watermark advances. */
   readonly onProgress: (partition: Partition) => void
 }
@@ -255,8 +257,7 @@ export class Partition {
     done: ProduceCallback,
     guard?: VerificationGuard,
   ): void {
-    const log = this.leaderLog()
-    if (acks === -1) this.leadership.requireInSync()
+    const log = this.#logForAppend(acks)
     const epoch = this.#image.leaderEpoch
     const appended: AppendCallback = (error, info) => {
       this.#onAppended(error, info, records.length)
@@ -291,8 +292,7 @@ export class Partition {
     done: AppendCallback,
     context?: TransactionContext,
   ): LogAppendInfo {
-    const log = this.leaderLog()
-    if (acks === -1) this.leadership.requireInSync()
+    const log = this.#logForAppend(acks)
     const appended: AppendCallback = (error, info) => {
       this.#onAppended(error, info, batches.length)
       done(error, info)
@@ -406,6 +406,18 @@ export class Partition {
   notifyProgress(): void {
     this.changes.notify()
     this.#options.onProgress(this)
+  }
+
+  #logForAppend(acks: number): Log {
+    const log = this.leaderLog()
+    if (this.#options.isDraining() && !this.isSoleReplica) {
+      throw new KafkaError(
+        ErrorCode.NOT_LEADER_OR_FOLLOWER,
+        `The leader of ${this.name} is shutting down`,
+      )
+    }
+    if (acks === -1) this.leadership.requireInSync()
+    return log
   }
 
   #onAppended(error: KafkaError | null, info: LogAppendInfo, bytes: number): void {

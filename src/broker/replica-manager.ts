@@ -66,6 +66,8 @@ export class ReplicaManager implements MetadataPublisher {
   readonly moves: LogMoves
   readonly counts = new ReplicationCounts()
   readonly placement: LogPlacement
+  /** Whether replicated partitions reject appends, because the broker is shutting down. */
+  isDraining = false
   readonly #options: ReplicaManagerOptions
   readonly #replication: ReplicationOptions
   readonly #partitions = new Map<string, Map<number, Partition>>()
@@ -76,6 +78,7 @@ export class ReplicaManager implements MetadataPublisher {
     this.purgatory.checkAndComplete(partition)
   }
   readonly #brokers = (): MetadataImage['brokers'] => this.#image!.brokers
+  readonly #isDraining = (): boolean => this.isDraining
   #image: MetadataImage | undefined
   #isrCheck: Timer | undefined
 
@@ -117,6 +120,12 @@ export class ReplicaManager implements MetadataPublisher {
       )
     }
     return known
+  }
+
+  /** Returns the open replicas whose logs are online. */
+  onlinePartitions(): Partition[] {
+    const all = [...this.#partitions.values()].flatMap((partitions) => [...partitions.values()])
+    return all.filter(({ log }) => !log.offline)
   }
 
   topicById(id: string): TopicImage | undefined {
@@ -263,6 +272,7 @@ export class ReplicaManager implements MetadataPublisher {
       brokers: this.#brokers,
       onIsrChange: this.#replication.onIsrChange,
       counts: this.counts,
+      isDraining: this.#isDraining,
       onProgress: this.#onProgress,
     })
     const siblings = this.#partitions.get(topic)

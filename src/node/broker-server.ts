@@ -6,6 +6,7 @@ import { type OtherBrokers, RegisteredBrokers } from '../broker/cluster/other-br
 import { newFetchSessions } from '../broker/fetch/fetch-session-cache.js'
 import { ReplicaManager } from '../broker/replica-manager.js'
 import { moveLimits } from '../broker/replication/log-moves.js'
+import { ReplicationDrain } from '../broker/replication/replication-drain.js'
 import type { BrokerServices } from '../broker/services.js'
 import { DeadLetterQueue } from '../broker/share/dead-letter-queue.js'
 import { SharePartitions } from '../broker/share/share-partitions.js'
@@ -195,7 +196,7 @@ export class BrokerServer {
     shared.shutdownHooks.add(async () => {
       // In a cluster, hand over leadership while this broker can still name the new leaders. A single broker serves
       // requests until the end.
-      if (services.metadata.brokers.size > 1) await this.#leaveCluster()
+      if (services.metadata.brokers.size > 1) await this.#drainAndLeaveCluster()
       const closed = server.close(DRAIN_MS)
       services.replicas.close()
       services.transactions.close()
@@ -205,6 +206,17 @@ export class BrokerServer {
       services.groups.partitions.close()
       await closed
     })
+  }
+
+  async #drainAndLeaveCluster(): Promise<void> {
+    const { replicas, nodeId, clocks, disk } = this.services
+    const isEnabled = this.#shared.startConfig.get('controlled.shutdown.enable')
+    // Logs in memory have no stray copies, and a simulated kill has closed the lifecycle.
+    if (!isEnabled || disk.isMemoryStore || this.lifecycle.isClosed) return this.#leaveCluster()
+    const drain = new ReplicationDrain(replicas, nodeId, clocks.pacing)
+    await drain.finishLeading()
+    await this.#leaveCluster()
+    await drain.finishFollowing()
   }
 
   /** Stops heartbeats. Without a controlled shutdown, leadership moves only when the session expires. */

@@ -74,6 +74,10 @@ export class BrokerLifecycle {
     return this.#epoch
   }
 
+  get isClosed(): boolean {
+    return this.#closed
+  }
+
   get isFenced(): boolean {
     return this.#isFenced
   }

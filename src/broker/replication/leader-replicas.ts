@@ -148,6 +148,11 @@ export class LeaderReplicas {
     if (before !== undefined) this.#followers.set(followerId, afterFetch(before, fetch))
   }
 
+  /** Returns whether the replica is a follower that has not reached `endOffset`. */
+  isBehind(id: number, endOffset: number): boolean {
+    return (this.#followers.get(id)?.endOffset ?? endOffset) < endOffset
+  }
+
   /** Returns whether the follower is in the ISR and has fetched from `endOffset`. */
   isInSyncAt(followerId: number, endOffset: number): boolean {
     return (

@@ -93,6 +93,16 @@ export class Leadership implements IsrOwner {
     return this.#replicas.lowWatermark(this.#replica.log.logStartOffset)
   }
 
+  /** The ISR, including a replica whose addition the controller has not confirmed yet. */
+  get maximalIsr(): readonly number[] {
+    return this.#replicas.maximalIsr
+  }
+
+  /** Returns whether the replica is a follower that lacks some of the leader's records. */
+  isBehind(id: number): boolean {
+    return this.#replicas.isBehind(id, this.#replica.log.nextOffset)
+  }
+
   isInSync(followerId: number): boolean {
     return this.#replicas.isr.includes(followerId)
   }
@@ -125,7 +135,7 @@ export class Leadership implements IsrOwner {
    */
   isCommitted(offset: number): boolean {
     if (this.#replica.highWatermark < offset) return false
-    if (this.#replicas.maximalIsr.length >= this.#minIsr()) return true
+    if (this.maximalIsr.length >= this.#minIsr()) return true
     throw new KafkaError(ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND)
   }
 

@@ -4,7 +4,7 @@ import { MemoryStore } from '../../env/disk/memory-disk.js'
 import { NodeDisk } from '../../env/disk/node-disk.js'
 import { withFields } from '../../env/logger.js'
 import { randomUuid, systemRandom } from '../../env/random.js'
-import { pause, systemClocks } from '../../env/time/clock.js'
+import { systemClocks } from '../../env/time/clock.js'
 import { LivenessClock } from '../../env/time/liveness-clock.js'
 import { registrySettings } from '../../metadata/config/schema-validation.js'
 import { ControllerServer } from '../../node/controller-server.js'
@@ -37,9 +37,6 @@ import { ControllerNode } from './controller-node.js'
 import type { ClusterOptions } from './running-cluster.js'
 
 const CONTROLLERS = 1
-/** Maximum time in ms for which a stop waits for replication. */
-const MAX_DRAIN_MS = 1000
-const DRAIN_POLL_MS = 10
 /** The shortest failure timeout must span the event-loop iterations of several round trips. */
 const LIVENESS_TICK_MS = { kafka: 100, test: 16 }
 
@@ -209,7 +206,6 @@ export class ClusterParts implements Instrumented {
       await Promise.allSettled([this.startControllers()])
     }
     for (const node of this.nodes) this.resume(node)
-    if (this.#options.directory !== undefined) await this.#finishReplication()
     const stopped = this.nodes.map(async (node) => {
       if (!node.isRunning) await node.settled()
       await node.stop()
@@ -218,20 +214,6 @@ export class ClusterParts implements Instrumented {
     await Promise.all(stopped).finally(() => this.#livenessClock.stop())
     await Promise.all(this.controllerNodes.map((each) => each.stop()))
     this.network.discardDelayed()
-  }
-
-  /** Lets the replicas become equal, so that the next start has no unreplicated records to set aside. */
-  async #finishReplication(): Promise<void> {
-    for (const node of this.nodes) if (node.isRunning) node.holdClients()
-    const hasUncommitted = ({ running: { services } }: BrokerNode): boolean =>
-      [...services.logs.logs()].some((log) => {
-        const image = services.metadata.topicsByName.get(log.topic)?.partitions.get(log.partition)
-        return image?.leader === services.nodeId && log.highWatermark < log.nextOffset
-      })
-    for (let waitedMs = 0; waitedMs < MAX_DRAIN_MS; waitedMs += DRAIN_POLL_MS) {
-      if (!this.nodes.some((node) => node.isRunning && hasUncommitted(node))) return
-      await pause(systemClocks.pacing, DRAIN_POLL_MS)
-    }
   }
 
   #newDisk(): Disk {
