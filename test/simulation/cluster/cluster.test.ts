@@ -2,6 +2,7 @@ import { appendFileSync, writeFileSync } from 'node:fs'
 import t from 'tap'
 import { addCounts, COUNTER_NAMES, canOccur } from './counters.js'
 import { FAULT_KINDS } from './nemesis.js'
+import { FIRST_CAREFUL_SEED } from './operator/careful-simulation.js'
 import { FIRST_OPERATOR_SEED } from './operator/operator-simulation.js'
 import { FIRST_FAST_SEED, scenarioOf, type WorkloadName } from './scenario.js'
 import { simulateCluster } from './simulation.js'
@@ -83,6 +84,11 @@ t.test('the records that survive a careless operator are served or set aside', a
     addCounts(totals, { ...faults, ...counters })
   }
   t.strictSame(missing(), [])
+})
+
+t.test('a careful operator sees no refused start and no false report of a loss', async (t) => {
+  for (let index = 0; index < 6; index++)
+    await t.resolves(simulateCluster(FIRST_CAREFUL_SEED + index))
 })
 
 t.test('the checker can open a segment while reads fail', (t) => t.resolves(simulateCluster(1824)))

@@ -7,6 +7,7 @@ import type { ClientEnvironment } from '../../support/cluster/client.js'
 import { FAST_FAILOVER_CONFIG, type Roles } from '../../support/cluster/node-config.js'
 import { VirtualWorld } from '../../support/virtual-world.js'
 import { newCounters } from './counters.js'
+import { IsrEntries } from './isr-entries.js'
 import { DATA_DIRECTORY, LOG_DIRECTORIES, Machine, machineName } from './machine.js'
 import type { Observer } from './observer.js'
 
@@ -95,11 +96,13 @@ export class SimulatedCluster implements ClientEnvironment {
         trace: (text) => this.trace(`${machineName(id)} ${text}`),
       })
     })
+    const isrEntries = new IsrEntries(this.machines)
     this.world.onEvent = () => {
       if (++this.events > EVENTS_MAX) throw new Error(`more than ${EVENTS_MAX} events`)
       for (const { name, failure } of this.machines) {
         assertInvariant('no node fails', failure === undefined, () => `${name}: ${failure}`)
       }
+      isrEntries.check()
       options.check?.()
     }
   }

@@ -34,6 +34,7 @@ const RETRIED_ERROR = /initialize share partitions.*(NETWORK_EXCEPTION|COORDINAT
 const OFFLINE_COORDINATOR = /Failed to load coordinator partition.* is offline/
 const REFUSAL = /--set samsa\.lost\.log\.dirs=(\S+)/
 const STRAY_LOG = /^error: .*"strayLog":"([^"]+)"/
+const MISSING_LOGS = /^warn: (Partition directories|A log directory) of node/
 const LEADERLESS = /^error: No leader can be elected/
 const DAMAGE: ReadonlySet<number> = new Set([
   ErrorCode.CORRUPT_MESSAGE,
@@ -105,6 +106,7 @@ export class Machine {
   /** Maximum additional delay of an uncached read, in ms. */
   slowestReadMs = 0
   #wallOffsetMs = 0
+  #hasReplacedDisk = false
   #process: NodeProcess | undefined
 
   constructor(private readonly options: MachineOptions) {
@@ -217,6 +219,7 @@ export class Machine {
       for (const path of ['/', directory]) disk.syncDirectory(path)
     })
     this.replacedDisks.push(directory)
+    this.#hasReplacedDisk = true
   }
 
   /** Accesses the files, whether or not the node is running. */
@@ -234,7 +237,7 @@ export class Machine {
 
   #failsIo(process: NodeProcess, path: string, isRead: boolean): boolean {
     const fault = this.diskFault
-    if (fault === undefined || !path.startsWith(fault.directory)) return false
+    if (fault === undefined || !path.startsWith(fault.prefix ?? fault.directory)) return false
     if ((isRead && !fault.failsReads) || fault.delay-- > 0 || fault.errors-- <= 0) return false
     this.options.trace(`fails to ${isRead ? 'read' : 'write'} ${path}`)
     if (process.server === undefined) this.options.counters['I/O errors during startup']++
@@ -253,7 +256,7 @@ export class Machine {
       return
     }
     // Only this topic acknowledges records that have one copy. Its model checks the loss.
-    if (error.message.includes(`replica of ${UNCLEAN_TOPIC}-0. `)) {
+    if (this.#hasReplacedDisk && error.message.includes(`replica of ${UNCLEAN_TOPIC}-0. `)) {
       this.refusal = error.message
       this.acceptLoss()
       this.kill()
@@ -322,8 +325,11 @@ export class Machine {
     const strayLog = STRAY_LOG.exec(line)?.[1]
     if (strayLog !== undefined) {
       this.strayLogs.push(strayLog)
+      if (line.includes('samsa import') && !line.includes('duplicates')) this.failure ??= line
       return
     }
+    const mayLackLogs = this.options.hasOperator || this.hasDiskErrors || this.#hasReplacedDisk
+    if (mayLackLogs && MISSING_LOGS.test(line)) return
     if (this.options.hasOperator && LEADERLESS.test(line)) {
       this.leaderlessErrors.push(line)
       return
@@ -354,7 +360,8 @@ function loggerOf(
       const reason = err instanceof Error ? ` ${err} ${err.cause ?? ''}` : ''
       const line = `${level}: ${message} ${JSON.stringify(others)}${reason}`
       trace(line)
-      if (level === 'error' || isUnexpected(err, hasDiskErrors())) onError(line)
+      const isAlarm = level === 'error' || MISSING_LOGS.test(line)
+      if (isAlarm || isUnexpected(err, hasDiskErrors())) onError(line)
     }
   return { debug: () => {}, info: write('info'), warn: write('warn'), error: write('error') }
 }

@@ -14,6 +14,7 @@ import { checkProduceResponses } from './model/check-produce.js'
 import { Histories } from './model/histories.js'
 import { Nemesis } from './nemesis.js'
 import { Observer } from './observer.js'
+import { CarefulSimulation, FIRST_CAREFUL_SEED } from './operator/careful-simulation.js'
 import { FIRST_OPERATOR_SEED, OperatorSimulation } from './operator/operator-simulation.js'
 import { PipelineWorkload } from './pipeline-workload.js'
 import { type Scenario, scenarioOf, type WorkloadName } from './scenario.js'
@@ -136,14 +137,19 @@ class Simulation implements SimulationContext {
   }
 }
 
+function createSimulation(seed: number, write: Write | undefined) {
+  if (seed >= FIRST_CAREFUL_SEED) return new CarefulSimulation(seed, write)
+  if (seed >= FIRST_OPERATOR_SEED) return new OperatorSimulation(seed, write)
+  return new Simulation(seed, write)
+}
+
 /**
  * Runs the cluster simulation for a seed.
  * @param write receives the trace, one line at a time
  * @throws Error with the broken invariant and the command that writes the trace
  */
 export async function simulateCluster(seed: number, write?: Write): Promise<Outcome> {
-  const simulation =
-    seed < FIRST_OPERATOR_SEED ? new Simulation(seed, write) : new OperatorSimulation(seed, write)
+  const simulation = createSimulation(seed, write)
   // An unhandled rejection would end a real broker's process.
   process.on('unhandledRejection', simulation.fail)
   try {

@@ -3,6 +3,7 @@ import { availableParallelism } from 'node:os'
 import { Worker } from 'node:worker_threads'
 import t, { type Test } from 'tap'
 import { addCounts } from '../cluster/counters.js'
+import { FIRST_CAREFUL_SEED } from '../cluster/operator/careful-simulation.js'
 import { FIRST_OPERATOR_SEED } from '../cluster/operator/operator-simulation.js'
 import type { SeedResult } from './cluster-seeds.js'
 
@@ -13,6 +14,7 @@ const RANGES = chosen
   : [
       [1, 2_000],
       [FIRST_OPERATOR_SEED + 101, FIRST_OPERATOR_SEED + 600],
+      [FIRST_CAREFUL_SEED + 101, FIRST_CAREFUL_SEED + 400],
     ]
 const PROGRESS_INTERVAL = 100
 

@@ -103,6 +103,11 @@ export class Client {
     return choices[this.random.int(choices.length)]!
   }
 
+  shuffle<T>(items: readonly T[]): T[] {
+    const rest = [...items]
+    return items.map(() => rest.splice(this.random.int(rest.length), 1)[0]!)
+  }
+
   /** Creates a topic, retrying until it exists. */
   async createTopic(
     name: string,

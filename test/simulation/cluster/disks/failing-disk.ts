@@ -6,6 +6,8 @@ export const INJECTED_ERROR = 'injected I/O error'
 /** The I/O errors of one directory. */
 export interface DiskFault {
   readonly directory: string
+  /** The start of the paths that fail (default: the directory). */
+  readonly prefix?: string
   /** Whether opening, listing and reading files fail too. */
   readonly failsReads: boolean
   /** The number of operations that succeed before the first error. */

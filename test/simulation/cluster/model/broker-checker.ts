@@ -18,6 +18,8 @@ interface Survivor {
 export class BrokerChecker {
   #process: NodeProcess | undefined
   #logs: LogManager | undefined
+  /** A committed batch that was set aside. The replica fetcher would catch an immediate error. */
+  #needlessCopy: string | undefined
   readonly #replicas = new Map<Log, ReplicaChecker>()
   /** The replica that each future log replaces. */
   readonly #futures = new WeakMap<Log, ReplicaChecker>()
@@ -34,6 +36,8 @@ export class BrokerChecker {
   /** Checks the changes since the last event. */
   check(): void {
     const { process, name } = this.machine
+    const copy = this.#needlessCopy
+    assertInvariant('a stray log has only the doubtful tail', copy === undefined, () => copy!)
     if (process !== this.#process) this.#processEnded()
     this.#process = process
     if (this.machine.replacedDisks.length > 0) this.#disksReplaced()
@@ -93,6 +97,11 @@ export class BrokerChecker {
     const context = { ...this.context, clock }
     const replica = new ReplicaChecker(log, history, name, context, survivingEnd)
     this.#replicas.set(log, replica)
+    const copyToStrayLog = log.copyToStrayLog.bind(log)
+    log.copyToStrayLog = (offset, onCopied) => {
+      this.#needlessCopy ??= replica.findCommittedFrom(offset)
+      copyToStrayLog(offset, onCopied)
+    }
     // One metadata fetch can shrink the ISR, which commits records, and then delete the replica.
     const abandon = log.abandon.bind(log)
     log.abandon = (code) => {

@@ -71,6 +71,15 @@ export class ReplicaChecker {
     }
   }
 
+  /** Describes the first committed batch that the log has from `offset` on, if any. */
+  findCommittedFrom(offset: number): string | undefined {
+    const found = readBatches(this.log, offset, this.log.logEndOffset).find((batch) => {
+      const committed = this.history.entries[lastOffset(batch, 0)]?.batch
+      return committed && partitionLeaderEpoch(committed, 0) === partitionLeaderEpoch(batch, 0)
+    })
+    return found && `${this.name} has the committed ${describeBatch(found)}`
+  }
+
   #reportAppends(from: number): void {
     const { log, history } = this
     const endOf = (epoch = -1): number => history.appendedEnds.get(epoch) ?? 0

@@ -39,11 +39,6 @@ export class CarelessOperator {
     this.#client = new Client(cluster, 'operator')
   }
 
-  shuffle<T>(items: readonly T[]): T[] {
-    const rest = [...items]
-    return items.map(() => rest.splice(this.#client.random.int(rest.length), 1)[0]!)
-  }
-
   /** Replaces some of the backups with copies from the running brokers. */
   backUp(): void {
     for (const machine of this.cluster.machines) {
@@ -57,7 +52,7 @@ export class CarelessOperator {
 
   async stop(machines: readonly Machine[]): Promise<void> {
     const killRate = this.#client.pick([0, 0.5, 1, 1])
-    for (const machine of this.shuffle(machines)) {
+    for (const machine of this.#client.shuffle(machines)) {
       if (this.#client.random.fraction() >= killRate) await machine.close()
       machine.kill()
       await this.#client.pause(this.#client.pick(PAUSES_MS))
@@ -104,7 +99,7 @@ export class CarelessOperator {
   }
 
   async #startInAnyOrder(machines: readonly Machine[]): Promise<void> {
-    for (const machine of this.shuffle(machines)) {
+    for (const machine of this.#client.shuffle(machines)) {
       this.#start(machine)
       await this.#client.pause(this.#client.pick(PAUSES_MS))
       // The evidence of a loss must survive another restart.
@@ -143,7 +138,7 @@ export class CarelessOperator {
   }
 
   async #copy(name: string, target: Machine): Promise<void> {
-    const source = this.shuffle(this.cluster.machines).find((each) => pathOfLog(each, name))
+    const source = this.#client.shuffle(this.cluster.machines).find((each) => pathOfLog(each, name))
     assertInvariant('advice works', source !== undefined, () => `no broker has ${name} to copy`)
     const wasRunning = source!.process !== undefined
     await this.stop([source!])

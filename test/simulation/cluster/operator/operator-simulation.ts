@@ -80,13 +80,13 @@ export class OperatorSimulation {
 
   async #outage(): Promise<void> {
     const operator = this.#operator
-    const some = operator.shuffle(this.#brokers).slice(1)
+    const some = this.#client.shuffle(this.#brokers).slice(1)
     const stopped = this.#client.pick([this.cluster.machines, this.#brokers, this.#brokers, some])
     await operator.stop(stopped)
     // Responses in flight reach the producers.
     await this.#client.pause(100)
     const before = this.#recordsOnReplicas()
-    const victims = operator.shuffle(stopped.filter(({ hasBroker }) => hasBroker))
+    const victims = this.#client.shuffle(stopped.filter(({ hasBroker }) => hasBroker))
     for (const machine of victims.slice(0, this.#client.pick([1, 2]))) operator.damage(machine)
     const after = this.#recordsOnReplicas()
     const destroyedByOperator = [...before].filter((record) => !after.has(record))
