@@ -100,3 +100,7 @@ t.test('the checker reads a log that commits and moves in one event', (t) =>
 t.test('a late transactional write retries the unacknowledged batch', (t) =>
   t.resolves(simulateCluster(346)),
 )
+
+t.test('a client retries a replica whose disk was replaced before any I/O error', (t) =>
+  t.resolves(simulateCluster(32)),
+)

@@ -220,6 +220,8 @@ export class Machine {
     })
     this.replacedDisks.push(directory)
     this.#hasReplacedDisk = true
+    // A disk can be replaced before its first I/O error. Its replicas are offline while they have no leader.
+    if (!this.options.hasOperator) this.hasDiskErrors = true
   }
 
   /** Accesses the files, whether or not the node is running. */
@@ -328,7 +330,7 @@ export class Machine {
       if (line.includes('samsa import') && !line.includes('duplicates')) this.failure ??= line
       return
     }
-    const mayLackLogs = this.options.hasOperator || this.hasDiskErrors || this.#hasReplacedDisk
+    const mayLackLogs = this.options.hasOperator || this.hasDiskErrors
     if (mayLackLogs && MISSING_LOGS.test(line)) return
     if (this.options.hasOperator && LEADERLESS.test(line)) {
       this.leaderlessErrors.push(line)
