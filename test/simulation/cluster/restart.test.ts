@@ -6,6 +6,7 @@ import { Producer } from '../../support/cluster/producer.js'
 import { Workload } from '../../support/cluster/workload.js'
 import { SimulatedCluster } from './cluster.js'
 import type { Machine } from './machine.js'
+import { Ledger } from './operator/ledger.js'
 
 t.test('a broker keeps logs that are newer than its latest snapshot', async (t) => {
   const combined = 'broker,controller'
@@ -43,4 +44,27 @@ t.test('a broker keeps logs that are newer than its latest snapshot', async (t) 
   machine.start()
   await world.runUntil(() => machine.isUp)
   t.strictSame(endOffsets(), before)
+})
+
+t.test('a follower that stops before its busy leader can lead without a loss', async (t) => {
+  const cluster = new SimulatedCluster({ seed: 1, roles: ['controller', 'broker', 'broker'] })
+  const { world, machines } = cluster
+  await cluster.start()
+  world.network.latencyMs = () => 15
+  const admin = new Client(cluster, 'admin')
+  await world.run(admin.createTopic('orders', 1, 2, { 'min.insync.replicas': 2 }))
+  const { leaders } = await world.run(admin.topic('orders'))
+  const leader = machines[leaders.get(0)! - 1]!
+  const follower = machines.find((each) => each.hasBroker && each !== leader)!
+  for (let index = 0; index < 20; index++) {
+    const ledger = new Ledger(new Client(cluster, `producer-${index}`), 'orders')
+    void ledger.produceWhile(() => leader.isUp)
+  }
+  await world.pass(1_500)
+  for (const machine of [follower, leader]) await world.run(machine.close())
+  for (const machine of [follower, leader]) {
+    machine.start()
+    await world.runUntil(() => machine.broker?.replicas.partition('orders', 0).isInIsr === true)
+  }
+  t.strictSame(leader.strayLogs, [])
 })
