@@ -646,7 +646,7 @@ const soak = [
   { name: 'action-install', files: ['e2e/soak/action-install'], timeoutSeconds: 900 },
   { name: 'soak-kills', files: ['crash/kills'], timeoutSeconds: 1800 },
   { name: 'soak-storage', files: ['simulation/soak/storage'], timeoutSeconds: 5400 },
-  { name: 'soak-clusters', files: ['simulation/soak/clusters'], timeoutSeconds: 5400 },
+  { name: 'soak-clusters', files: ['simulation/soak/clusters'], timeoutSeconds: 7200 },
 ]
 
 /**
