@@ -11,7 +11,7 @@ inputs:
     description: Control API port on localhost; 0 picks a free port
     default: '9080'
   profile:
-    description: Default settings, one of test (no production delays), fast (test with shorter waits for consumers), strict (test with Kafka's transient errors) or kafka (Apache Kafka's defaults)
+    description: Default settings, one of test (no production delays), fast (test with shorter waits for consumers), strict (test with Kafka's transient errors), ci (fast and strict) or kafka (Apache Kafka's defaults)
     default: test
   seed:
     description: Seed file with initial topics, records and offsets (YAML, JSON, JSONL or CSV)

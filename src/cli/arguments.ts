@@ -107,7 +107,7 @@ const OPTIONS: Options = {
   profile: {
     value: 'NAME',
     choices: PROFILE_NAMES,
-    help: "Select a settings profile: kafka uses Kafka's defaults, test removes delays that only matter in production, fast is test with shorter waits for consumers, strict is test with Kafka's transient errors (default: kafka)",
+    help: "Select a settings profile: kafka uses Kafka's defaults, test removes delays that only matter in production, fast is test with shorter waits for consumers, strict is test with Kafka's transient errors, ci is both fast and strict (default: kafka)",
   },
   seed: {
     value: 'FILE',

@@ -15,6 +15,7 @@ import { isExplored, joinExploration } from '../explore/join.js'
 import type { BrokerOptions } from '../harness/api/running-broker.js'
 import type { ClusterOptions } from '../harness/cluster/running-cluster.js'
 import type { CliNodeOptions } from '../harness/nodes/broker-parts.js'
+import { isStrict } from '../harness/options/profiles.js'
 import type { BrokerSecurity } from '../harness/security/broker-security.js'
 import { DEFAULT_MEMORY_BYTES, entriesOf, type NodeConfiguration } from '../node/node-properties.js'
 import { isSecured, resolveControlToken, type StartArguments } from './arguments.js'
@@ -351,7 +352,7 @@ function isControllerOnly({ properties }: NodeConfiguration): boolean {
 function interceptsClients({ profile, asVersion }: StartArguments): boolean {
   if (asVersion !== undefined) return true
   // The nodes of a multi-process cluster cannot share the state of a trial.
-  return profile === 'strict' || (isExplored() && process.env[NODE_VARIABLE] === undefined)
+  return isStrict(profile) || (isExplored() && process.env[NODE_VARIABLE] === undefined)
 }
 
 /** Tests whether all test features are disabled. */

@@ -82,8 +82,8 @@ const CONTROL_SPLIT_MS = 1500
 const NOT_REPEATED = 'The loss did not occur in every repetition, so a replay may pass'
 const FULL_POLLS =
   'The undisturbed test failed with short idle fetches and passed with full long polls, which the other trials then used. Specify --profile test to start with them'
-const FAST_PROFILE =
-  'The profile fast ends idle fetches early. If the test depends on a long poll, use --profile test'
+const shortPollsNote = (profile: string): string =>
+  `The profile ${profile} ends idle fetches early. If the test depends on a long poll, use --profile test`
 
 class Interrupted extends Error {}
 
@@ -242,7 +242,8 @@ class Explorer {
     const first = await this.#trial(purpose, [])
     if (first.status === 0 || !first.hasPolled || given.config?.[IDLE_WAIT] !== undefined)
       return first
-    if (given.profile === 'fast') this.#notes.add(FAST_PROFILE)
+    if (given.profile === 'fast' || given.profile === 'ci')
+      this.#notes.add(shortPollsNote(given.profile))
     if (given.profile !== undefined) return first
     const withFullPolls = { ...given, config: { ...given.config, [IDLE_WAIT]: '-1' } }
     this.setup = withFullPolls

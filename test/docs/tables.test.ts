@@ -5,7 +5,6 @@ import { faultKinds } from '../../src/harness/faults/check-spec.js'
 import { profileProperties } from '../../src/harness/options/profiles.js'
 import { type FaultSpec, startBroker } from '../../src/index.js'
 import { ConfigResourceType } from '../../src/metadata/config/resource.js'
-import { snippetsOf } from '../support/doc-snippets.js'
 import { ControlFixture } from '../support/harness/control/control-fixture.js'
 
 /** Returns the cells, without backticks, of each table row that starts with a code span. */
@@ -124,14 +123,5 @@ t.test('each setting that the profile fast adds is listed', async (t) => {
   const rows = rowsOf('docs/profiles.md', 'Settings of fast')
   const listed = rows.map(([name, value]) => [name, value] as const)
   t.strictSame(new Map([...profileProperties('test'), ...listed]), profileProperties('fast'))
-})
-
-t.test('the recipe for strict has exactly the settings of fast', async (t) => {
-  const page = 'docs/testing-strict.md'
-  const [recipe] = snippetsOf(page, readFileSync(page, 'utf8'))
-  const [, literal] = /startBroker\((\{.*\})\)/s.exec(recipe!.code)!
-  const { profile, config } = new Function(`return ${literal}`)()
-  t.equal(profile, 'strict')
-  const settings = new Map([...profileProperties(profile), ...Object.entries<string>(config)])
-  t.strictSame(Object.fromEntries(settings), Object.fromEntries(profileProperties('fast')))
+  t.strictSame(profileProperties('ci'), profileProperties('fast'))
 })

@@ -59,7 +59,8 @@ export interface BrokerOptions extends SecurityOptions {
    * The defaults that {@link config} overrides. `test` (the default) removes delays that matter only in
    * production; `kafka` is Apache Kafka's single-node configuration; `strict` is `test` with Kafka's
    * transient errors, such as for a topic that is still being created; `fast` is `test` with short idle
-   * fetches and heartbeat intervals, and its joins do not wait for disconnected members.
+   * fetches and heartbeat intervals, and its joins do not wait for disconnected members; `ci` is both
+   * `fast` and `strict`.
    */
   readonly profile?: ProfileName
   /** Port for clients (default: a free port). */

@@ -15,6 +15,7 @@ import { FaultRegistry } from '../faults/fault-registry.js'
 import { GroupFaults } from '../faults/group-faults.js'
 import type { MovableClocks } from '../nodes/broker-clock.js'
 import type { BrokerNode, NodeInstruments } from '../nodes/broker-node.js'
+import { isStrict } from '../options/profiles.js'
 import { loggerOf } from '../options/user-logger.js'
 import { StrictProfile } from '../strict/strict-profile.js'
 import { RemovedMembers } from './removed-members.js'
@@ -70,7 +71,7 @@ export class Instruments implements NodeInstruments {
       () => [...instrumented.nodes, ...(instrumented.controllerNodes ?? [])],
       pacing,
     )
-    if (options.profile === 'strict') {
+    if (isStrict(options.profile)) {
       this.strict = new StrictProfile(pacing, (context, cause, topic) =>
         this.journal.recordTransient(context, cause, topic),
       )

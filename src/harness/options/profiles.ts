@@ -1,5 +1,5 @@
 /** Profiles are sets of defaults that the user's configuration overrides. */
-export const PROFILE_NAMES = ['test', 'kafka', 'strict', 'fast'] as const
+export const PROFILE_NAMES = ['test', 'kafka', 'strict', 'fast', 'ci'] as const
 export type ProfileName = (typeof PROFILE_NAMES)[number]
 
 /** Overrides of Apache Kafka's single-node configuration. docs/profiles.md lists each with its reason. */
@@ -46,7 +46,12 @@ const PROFILES: Readonly<Record<ProfileName, Readonly<Record<string, string>>>> 
   // It differs from `test` by its interceptors (`StrictProfile`).
   strict: WITHOUT_DELAYS,
   fast: { ...WITHOUT_DELAYS, ...SHORTCUTS },
+  ci: { ...WITHOUT_DELAYS, ...SHORTCUTS },
 }
+
+/** Tests whether a profile shows Kafka's transient errors. */
+export const isStrict = (profile: ProfileName | undefined): boolean =>
+  profile === 'strict' || profile === 'ci'
 
 export function profileProperties(profile: ProfileName): ReadonlyMap<string, string> {
   const properties = PROFILES[profile]
