@@ -55,6 +55,7 @@ func TestBehaviours(t *testing.T) {
 			test := &scope{failedTest{TB: t}}
 			defer test.end()
 			broker := cluster.For(test)
+			directory := t.TempDir()
 			for _, step := range behaviour.Steps {
 				if step.Do[0] == "nextTest" {
 					test.end()
@@ -62,7 +63,7 @@ func TestBehaviours(t *testing.T) {
 					broker = cluster.For(test)
 					continue
 				}
-				result, failure := perform(t, broker, step.Do)
+				result, failure := perform(directory, broker, step.Do)
 				if (failure == "") != (step.Fails == "") || !strings.Contains(string(failure), step.Fails) {
 					t.Fatalf("%v: got the failure %q, want %q", step.Do, failure, step.Fails)
 				}
@@ -74,7 +75,7 @@ func TestBehaviours(t *testing.T) {
 	}
 }
 
-func perform(t *testing.T, broker *samsa.Broker, call []any) (result any, failure fatal) {
+func perform(directory string, broker *samsa.Broker, call []any) (result any, failure fatal) {
 	defer func() {
 		cause := recover()
 		if failure, _ = cause.(fatal); cause != nil && failure == "" {
@@ -95,8 +96,10 @@ func perform(t *testing.T, broker *samsa.Broker, call []any) (result any, failur
 		broker.Reset()
 	case "seed":
 		broker.Seed(spec(1))
+	case "writeFile":
+		check(os.WriteFile(filepath.Join(directory, text(1)), []byte(text(2)), 0o600))
 	case "seedFile":
-		path := filepath.Join(t.TempDir(), text(1))
+		path := filepath.Join(directory, text(1))
 		check(os.WriteFile(path, []byte(text(2)), 0o600))
 		broker.SeedFile(path)
 	case "produce":
@@ -145,7 +148,7 @@ func perform(t *testing.T, broker *samsa.Broker, call []any) (result any, failur
 	case "post":
 		broker.Call("POST", text(1), call[2], nil)
 	default:
-		t.Fatalf("unknown operation %v", call[0])
+		panic(fmt.Sprintf("unknown operation %v", call[0]))
 	}
 	return result, ""
 }

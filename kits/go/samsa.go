@@ -15,13 +15,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"maps"
 	"net/http"
 	"net/url"
-	"os"
-	"path/filepath"
-	"slices"
-	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -175,40 +170,6 @@ func (b *Broker) Topics(names ...string) {
 	b.Seed(Spec{"topics": topics})
 }
 
-// Seed adds topics, records and offsets to the seed, which Reset restores.
-func (b *Broker) Seed(seed Spec) {
-	b.t.Helper()
-	b.Call("POST", "/seed", withBytes(seed), nil)
-}
-
-var seedMediaTypes = map[string]string{
-	".yaml":   "application/yaml",
-	".yml":    "application/yaml",
-	".json":   "application/json",
-	".jsonl":  "application/jsonl",
-	".ndjson": "application/jsonl",
-	".csv":    "text/csv",
-	".tsv":    "text/tab-separated-values",
-}
-
-// SeedFile is like Seed, for a YAML, JSON, JSONL or CSV file.
-func (b *Broker) SeedFile(path string) {
-	b.t.Helper()
-	extension := filepath.Ext(path)
-	mediaType, found := seedMediaTypes[strings.ToLower(extension)]
-	if !found {
-		b.t.Fatalf("samsa: %s: the name of a seed file must end in one of %v", path, slices.Sorted(maps.Keys(seedMediaTypes)))
-	}
-	content, err := os.ReadFile(path)
-	if err == nil {
-		topic := strings.TrimSuffix(filepath.Base(path), extension)
-		err = b.send("POST", "/seed?topic="+url.QueryEscape(topic), content, mediaType, nil)
-	}
-	if err != nil {
-		b.t.Fatalf("samsa: %s: %v", path, err)
-	}
-}
-
 // Reset restores the seed and the virtual clock, and stops all faults. Clients stay connected.
 func (b *Broker) Reset() {
 	b.t.Helper()
@@ -280,17 +241,22 @@ func (b *Broker) send(method, path string, content []byte, mediaType string, res
 		return err
 	}
 	if response.StatusCode != http.StatusOK {
-		var failure struct{ Error struct{ Message string } }
+		var failure struct{ Error apiError }
 		if json.Unmarshal(text, &failure) != nil || failure.Error.Message == "" {
 			return fmt.Errorf("%s %s: %s", method, path, text)
 		}
-		return fmt.Errorf("%s", failure.Error.Message)
+		return failure.Error
 	}
 	if result == nil {
 		return nil
 	}
 	return json.Unmarshal(text, result)
 }
+
+// apiError is an error response of the control API.
+type apiError struct{ Code, Message string }
+
+func (e apiError) Error() string { return e.Message }
 
 func topicPath(topic, rest string) string {
 	return "/topics/" + url.PathEscape(topic) + rest

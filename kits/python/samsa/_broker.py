@@ -28,6 +28,8 @@ TOKEN_VARIABLE = "SAMSA_CONTROL_TOKEN"
 # The most records per partition that the control API returns in one response.
 PAGE_RECORDS = 10_000
 ALL_RECORDS = 2**31 - 1
+# The largest request that the control API accepts.
+MAX_BODY_BYTES = 16 * 1024 * 1024
 SEED_MEDIA_TYPES = {
     ".yaml": "application/yaml",
     ".yml": "application/yaml",
@@ -215,19 +217,40 @@ class Samsa:
     def seed(self, seed: Seed) -> None:
         """Adds topics, records and offsets to the seed, which :meth:`reset` restores.
 
-        :param seed: a dictionary, or the path of a YAML, JSON, JSONL or CSV file
+        :param seed: a dictionary, or the path of a seed file or a data file
         """
         if not isinstance(seed, (str, os.PathLike)):
-            self.call("POST", "/seed", seed)
+            content = json.dumps(seed, default=_json_value).encode()
+            if not self._post_seed(content, "application/json", ""):
+                self._upload_seed("-", content)
             return
         path = Path(seed)
-        media_type = SEED_MEDIA_TYPES.get(path.suffix.lower())
-        if media_type is None:
-            raise SamsaError(f"{path}: the name of a seed file must end in {', '.join(SEED_MEDIA_TYPES)}")
         try:
-            self._send("POST", f"/seed?topic={_name(path.stem)}", path.read_bytes(), media_type)
+            is_loaded = self._post_seed(path.read_bytes(), SEED_MEDIA_TYPES.get(path.suffix.lower()), path.stem)
         except SamsaError as error:
             raise SamsaError(f"{path}: {error}", error.code) from None
+        if not is_loaded:
+            self._upload_seed(str(path), b"")
+
+    def _post_seed(self, content: bytes, media_type: Optional[str], topic: str) -> bool:
+        """Sends a seed in one request. Returns False if it is binary, is too large or names other files."""
+        if media_type is None or len(content) > MAX_BODY_BYTES or not _is_utf8(content):
+            return False
+        try:
+            self._send("POST", f"/seed?topic={_name(topic)}", content, media_type)
+        except SamsaError as error:
+            if error.code == "SEED_NAMES_FILES":
+                return False
+            raise
+        return True
+
+    def _upload_seed(self, file: str, stdin: bytes) -> None:
+        """Runs ``samsa seed``, which accepts every seed but takes longer than a request."""
+        command = [_command(), "seed", "--control", self.control_url, "--", file]
+        environment = {**os.environ, TOKEN_VARIABLE: self.control_token or ""}
+        result = subprocess.run(command, input=stdin, capture_output=True, env=environment)
+        if result.returncode != 0:
+            raise SamsaError(result.stderr.decode(errors="replace").strip())
 
     def reset(self, keep_topics: bool = False) -> None:
         """Restores the seed and the virtual clock, and stops all faults. Clients stay connected.
@@ -541,6 +564,14 @@ def _command() -> str:
     return command
 
 
+def _is_utf8(content: bytes) -> bool:
+    try:
+        content.decode()
+    except UnicodeDecodeError:
+        return False
+    return True
+
+
 def _name(text: str) -> str:
     return quote(text, safe="")
 
@@ -554,6 +585,8 @@ def _json_value(value: Any) -> Any:
     """Converts a value that JSON lacks to the form that a seed accepts."""
     if isinstance(value, (bytes, bytearray, memoryview)):
         return {"base64": base64.b64encode(value).decode()}
+    if isinstance(value, os.PathLike):
+        return os.fspath(value)
     if isinstance(value, date):
         return value.isoformat()
     raise TypeError(f"Cannot serialize {type(value).__name__} as JSON; convert it to a string")

@@ -45,6 +45,7 @@ def operations(samsa, scope, directory):
         "nextTest": next_test,
         "reset": samsa.reset,
         "seed": samsa.seed,
+        "writeFile": lambda name, content: (directory / name).write_text(content, "utf-8"),
         "seedFile": seed_file,
         "produce": lambda topic, record, schemas: samsa.produce(topic, record, **schemas),
         "produceMany": lambda topic, count: samsa.produce(topic, *["a"] * count),

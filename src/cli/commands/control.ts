@@ -1,32 +1,17 @@
-import { absolutePath } from '../../env/disk/absolute-path.js'
-import { NodeDisk } from '../../env/disk/node-disk.js'
 import type {
   ClockModel,
   Health,
   ResetResult,
-  Seeded,
   SnapshotModel,
   Snapshots,
 } from '../../harness/control/models.js'
-import { type SeedFormat, seedFormatOf, topicIn } from '../../harness/seed/seed-file.js'
 import type { Of } from '../../http/schema.js'
-import { importCommand } from '../../record-io/import-command.js'
-import { ControlApiError, path } from '../control/client.js'
-import { printWarning } from '../terminal.js'
-import { UsageError } from '../usage.js'
+import { path } from '../control/client.js'
 import type { CommandForm } from './command.js'
+import { seedCommand } from './seed.js'
 import { cell, table, timeText } from './table.js'
 import { parseDuration } from './values.js'
 
-const MEDIA_TYPES: Readonly<Record<SeedFormat, string>> = {
-  json: 'application/json',
-  yaml: 'application/yaml',
-  jsonl: 'application/jsonl',
-  csv: 'text/csv',
-  tsv: 'text/tab-separated-values',
-}
-/** Formats whose records may omit the topic, which then defaults to the file name. */
-const NAMED_BY_FILE: ReadonlySet<SeedFormat> = new Set(['json', 'jsonl', 'csv', 'tsv'])
 const NO_ADDRESS = 'none'
 
 export const brokerControlCommands: readonly CommandForm[] = [
@@ -86,34 +71,7 @@ export const brokerControlCommands: readonly CommandForm[] = [
 const MAX_LISTED = 10
 
 export const testDataCommands: readonly CommandForm[] = [
-  {
-    words: 'seed',
-    args: ['FILE...'],
-    help: 'Load topics, records and offsets from seed files (YAML, JSON, JSONL or CSV, by extension)',
-    options: {
-      topic: {
-        value: 'TOPIC',
-        help: 'Topic for JSONL and CSV records without one (default: the file name)',
-      },
-    },
-    run: async ({ api, args, value }) => {
-      const control = value('control')?.replace(/[^/]*@/, 'USER:PASSWORD@')
-      const seeds = args.map((file) => ({ file, ...readSeedFile(file, value('topic'), control) }))
-      const warnings: string[] = []
-      for (const [i, { file, content, format, topic, complete }] of seeds.entries()) {
-        const sending = api.send<Of<typeof Seeded>>('/seed', content, MEDIA_TYPES[format], {
-          topic,
-        })
-        const response = await withFileName(file, args.slice(0, i), sending, complete)
-        for (const warning of response.warnings ?? []) {
-          warnings.push(`${file}: ${complete(warning)}`)
-          printWarning(warnings.at(-1)!)
-        }
-      }
-      const json = { done: true, ...(warnings.length === 0 ? {} : { warnings }) }
-      return { json, lines: args.map((file) => `seeded ${cell(file)}`) }
-    },
-  },
+  seedCommand,
   {
     words: 'reset',
     help: 'Restore the seeded state, stop all faults and clear the journal',
@@ -186,49 +144,4 @@ function snapshotsOutput(json: Of<typeof Snapshots | typeof SnapshotModel>) {
   const snapshots = 'snapshots' in json ? json.snapshots : [json]
   const rows = snapshots.map(({ id, topics, groups, bytes }) => [id, topics, groups, bytes])
   return { json, lines: table(['SNAPSHOT', 'TOPICS', 'GROUPS', 'BYTES'], rows) }
-}
-
-/** Prefixes control API errors with the file name, and lists the files that were loaded before. */
-async function withFileName<T>(
-  file: string,
-  loaded: readonly string[],
-  sending: Promise<T>,
-  complete: (message: string) => string,
-): Promise<T> {
-  try {
-    return await sending
-  } catch (error) {
-    if (!(error instanceof ControlApiError) || error.code === undefined) throw error
-    const hint = error.code === 'BODY_TOO_LARGE' ? '; use samsa start --seed or samsa import' : ''
-    const before = loaded.length === 0 ? '' : ` (already loaded: ${loaded.join(', ')})`
-    // A suggested command must end its line.
-    const message = complete(error.message).replace(/(?=\.\sTo )|$/, () => hint + before)
-    throw new ControlApiError(`${file}: ${message}`, error.code)
-  }
-}
-
-/** @throws UsageError for an unknown format, Error for an unreadable file */
-function readSeedFile(file: string, topic: string | undefined, control: string | undefined) {
-  const command = importCommand(
-    [topic ?? topicIn(file), file, ...(control ? ['--control', control] : [])],
-    {},
-  )
-  if (!/\.(ya?ml|jsonl?|ndjson|[ct]sv)$/i.test(file)) {
-    throw new UsageError(
-      `${file}: the name of a seed file must end in .yaml, .yml, .json, .jsonl, .ndjson, .csv or .tsv.\nTo load it as a data file, run: ${command}`,
-    )
-  }
-  const format = seedFormatOf(file)
-  /** Completes the commands that the broker suggests, which knows neither the file nor its own address. */
-  const complete = (message: string): string =>
-    message.replace(/samsa import \S+ FILE/g, () => command)
-  let content: Buffer | undefined
-  try {
-    content = new NodeDisk().readFile(absolutePath(file))
-  } catch (error) {
-    throw new Error(`${file}: ${(error as Error).message}`, { cause: error })
-  }
-  if (content === undefined) throw new Error(`${file}: no such file`)
-  const named = NAMED_BY_FILE.has(format) ? topicIn(file) : undefined
-  return { content, format, topic: topic ?? named, complete }
 }

@@ -1,5 +1,5 @@
-import { extname } from 'node:path'
 import { parseReference, requireNoOtherWriter } from '../../schema-registry/administration.js'
+import { schemaTypeOfFile } from '../../schema-registry/file-type.js'
 import {
   SCHEMA_TYPES,
   type SchemaRequest,
@@ -19,12 +19,6 @@ import { cell, table } from './table.js'
 type Schemas = SchemaStore['schemas']
 
 const MAX_CONCURRENT_LOOKUPS = 16
-const TYPES_BY_EXTENSION: Readonly<Record<string, string>> = {
-  '.avsc': 'AVRO',
-  '.avro': 'AVRO',
-  '.proto': 'PROTOBUF',
-  '.json': 'JSON',
-}
 const ALREADY_DELETED: readonly number[] = [
   REGISTRY_ERRORS.SUBJECT_SOFT_DELETED[1],
   REGISTRY_ERRORS.SCHEMA_VERSION_SOFT_DELETED[1],
@@ -182,10 +176,7 @@ const normalization = (call: CommandContext) => ({ normalize: call.has('normaliz
 async function requestOf(call: CommandContext): Promise<SchemaRequest> {
   const file = call.args[1]!
   const schema = (await import('./schema-store.js')).readSchemaFile(file)
-  // Avro schemas are often saved as .json, but no JSON Schema has these types.
-  const isAvro = /^ {2}"type": "(?:record|enum|fixed)"/m.test(indentJson(schema))
-  const guessed = isAvro ? 'AVRO' : TYPES_BY_EXTENSION[extname(file).toLowerCase()]
-  const type = call.value('type')?.toUpperCase() ?? guessed
+  const type = call.value('type')?.toUpperCase() ?? schemaTypeOfFile(file, schema)
   const schemaType = SCHEMA_TYPES.find((each) => each === type)
   if (schemaType === undefined) {
     throw new UsageError(`specify the type of ${file} with --type avro, protobuf or json`)

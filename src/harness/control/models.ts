@@ -16,6 +16,7 @@ import {
   type Schema,
   text,
 } from '../../http/schema.js'
+import { OPTION_VALUES, ROW_OPTIONS } from '../../record-io/row-options.js'
 import { COMPATIBILITY_LEVELS } from '../../schema-registry/model.js'
 import { faultKinds } from '../faults/check-spec.js'
 import type { FaultSpec } from '../faults/fault-spec.js'
@@ -294,12 +295,30 @@ const OffsetsByTopic = mapOf(
 export const NewOffsets = object({ offsets: OffsetsByTopic })
 
 const SchemaSeedModel = object(
-  { schema: anything('The schema, as a string or a JSON object.') },
   {
-    schemaType: oneOf(['AVRO', 'JSON', 'PROTOBUF'], 'Default: AVRO.'),
+    schema: anything(
+      'The schema, as a string or a JSON object, or the path of an .avsc, .json or .proto file.',
+    ),
+  },
+  {
+    schemaType: oneOf(['AVRO', 'JSON', 'PROTOBUF'], 'Default: that of the file, or else AVRO.'),
     references: list(object({ name: text(), subject: text(), version: integer() })),
   },
 )
+
+export const SeedUpload = object({ id: text() })
+
+const ROW_OPTION = 'An option of samsa import for reading the file.'
+const dataFileFields = {
+  file: text('A data file to load instead of records, relative to the file that names it.'),
+  ...Object.fromEntries(
+    ROW_OPTIONS.map((name) => {
+      const values = OPTION_VALUES[name]
+      return [name, values === undefined ? text(ROW_OPTION) : oneOf(values, ROW_OPTION)]
+    }),
+  ),
+  columns: either(text(), list(text()), ROW_OPTION),
+}
 
 /** The structure of a JSON or YAML seed. The seed parser validates it. */
 export const SeedModel = object(
@@ -315,6 +334,7 @@ export const SeedModel = object(
             records: list(SeededRecord),
             keySchema: text('The subject whose latest schema serializes the keys.'),
             valueSchema: text('The subject whose latest schema serializes the values.'),
+            ...dataFileFields,
           },
         ),
       ),

@@ -6,7 +6,7 @@ import type { Seed } from './seed.js'
 export interface LoadedSeed extends Seed {
   /** The records of a data file, which are parsed again when they are written. */
   readonly records?: RecordImport
-  /** The content of each topic's `file`. A seed from a request has none, because it must not read files. */
+  /** The content of each topic's `file`. */
   readonly files?: ReadonlyMap<string, RecordSource>
   /** Whether existing topics are left unchanged when this is a startup seed. */
   readonly skipsExistingTopics?: boolean

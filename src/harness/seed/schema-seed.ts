@@ -9,11 +9,11 @@ import {
 
 /** A schema version of a subject. */
 export interface SchemaSeed {
-  /** The schema, as a string or a JSON object. */
+  /** The schema, as a string or a JSON object, or the path of an `.avsc`, `.json` or `.proto` file. */
   readonly schema: string | object
-  /** The schema format (default: `AVRO`). */
+  /** The schema format (default: that of the file, or else `AVRO`). */
   readonly schemaType?: SchemaType
-  /** Referenced schemas. In a seed, a subject must come before the subjects that reference it. */
+  /** Referenced schemas, whose subjects must come earlier in the seed (default: the imports of the file). */
   readonly references?: readonly SchemaReference[]
 }
 
@@ -24,6 +24,20 @@ export interface SubjectSeed {
   /** The schema versions, oldest first. */
   readonly versions?: readonly SchemaSeed[]
 }
+
+export type SubjectSeeds = Readonly<Record<string, SubjectSeed>>
+
+/** The version number with which a reference selects a subject's latest version. */
+export const LATEST_VERSION = -1
+/** No schema text has this form. */
+const SCHEMA_PATH = /^[^\n"{;]+\.(avsc|json|proto)$/i
+
+/** Returns the path of a schema's file, or undefined if the schema is inline. */
+export const schemaPathOf = ({ schema }: SchemaSeed): string | undefined =>
+  typeof schema === 'string' && SCHEMA_PATH.test(schema) ? schema : undefined
+
+export const hasSchemaFiles = (subjects: SubjectSeeds = {}): boolean =>
+  Object.values(subjects).some(({ versions = [] }) => versions.some(schemaPathOf))
 
 const TYPES: readonly SchemaType[] = ['AVRO', 'JSON', 'PROTOBUF']
 

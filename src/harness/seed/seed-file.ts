@@ -1,5 +1,3 @@
-import { absolutePath } from '../../env/disk/absolute-path.js'
-import { NodeDisk } from '../../env/disk/node-disk.js'
 import { EXACT_JSON, plainValue } from '../../record-io/exact-records.js'
 import { importCommand } from '../../record-io/import-command.js'
 import { recordFile } from '../../record-io/record-file.js'
@@ -9,8 +7,10 @@ import type { RowOptions } from '../../record-io/row-options.js'
 import { parseJson, parseJsonTree } from '../../util/json.js'
 import { textOf } from '../../util/text.js'
 import type { LoadedSeed } from './loaded-seed.js'
-import { checkSeed, type Seed } from './seed.js'
+import { hasSchemaFiles } from './schema-seed.js'
+import { checkSeed, type Seed, type TopicSeed } from './seed.js'
 import { jsonOutline, withLine } from './seed-lines.js'
+import { directoryOf, diskStorage, pathIn, requireFile, type SeedStorage } from './seed-storage.js'
 import { parseYaml } from './seed-yaml.js'
 
 export type SeedFormat = 'yaml' | 'json' | 'jsonl' | 'csv' | 'tsv'
@@ -35,9 +35,10 @@ const JSON_ROWS = [
   /\n\}\s*\n\{/,
   /^(?:[\w"][^\s{]*\t?|\{[^{}\n]*\}[:|\t])\{.*\}\s*?([\r\n]|$)/,
 ]
-const MIB = 1024 * 1024
+/** Marks a seed whose files have been read, so that it can be passed on as an option. */
+const LOADED = Symbol('loaded')
 /** The syntax tree of a document takes many times its size. Record files are parsed in chunks. */
-const MAX_MIB: Readonly<Record<SeedFormat, number>> = {
+export const MAX_MIB: Readonly<Record<SeedFormat, number>> = {
   yaml: 32,
   json: 128,
   jsonl: 1024,
@@ -45,54 +46,87 @@ const MAX_MIB: Readonly<Record<SeedFormat, number>> = {
   tsv: 1024,
 }
 
+export const SEED_NAME_RULE = `the name of a seed file must end in .${Object.keys(SUFFIXES).join(', .')}`
+
+const suffixOf = (path: string): string => /\.([^./\\]+)$/.exec(path)?.[1]?.toLowerCase() ?? ''
+
+export const isSeedFile = (path: string): boolean => Object.hasOwn(SUFFIXES, suffixOf(path))
+
 /** @throws TypeError for an unknown file extension */
 export function seedFormatOf(path: string): SeedFormat {
-  const suffix = /\.([^./\\]+)$/.exec(path)?.[1]?.toLowerCase() ?? ''
-  if (Object.hasOwn(SUFFIXES, suffix)) return SUFFIXES[suffix]!
+  if (isSeedFile(path)) return SUFFIXES[suffixOf(path)]!
   throw new TypeError(
-    `${path}: the name of a seed file must end in .${Object.keys(SUFFIXES).join(', .')}. To load it as a data file, ${seedAdvice(topicIn(path), path, {})}`,
+    `${path}: ${SEED_NAME_RULE}. To load it as a data file, ${seedAdvice(topicIn(path), path, {})}`,
   )
 }
 
 /** Validates a seed, or reads one from a path. @throws TypeError if it is invalid */
 export async function loadSeed(seed: Seed | string): Promise<LoadedSeed> {
-  if (typeof seed !== 'string') return withFiles(checkSeed(seed), '')
-  const format = seedFormatOf(seed)
-  const parsed = await parseSeed(readContent(seed, format), format, seed)
-  return withFiles(parsed, seed.replace(/[^/\\]*$/, ''))
+  if (typeof seed === 'string') return readSeed(seed, diskStorage)
+  return LOADED in Object(seed) ? seed : withFiles(checkSeed(seed), '', diskStorage)
 }
 
-function readContent(file: string, format: SeedFormat): Uint8Array {
-  const [disk, path] = [new NodeDisk(), absolutePath(file)]
-  if ((disk.stat(path)?.size ?? 0) > MAX_MIB[format] * MIB) {
-    throw new TypeError(
-      `${file}: the file exceeds the limit of ${MAX_MIB[format]} MiB for this format; load large JSONL or CSV files with samsa import`,
-    )
-  }
-  const content = disk.readFile(path)
-  if (content === undefined) throw new TypeError(`${file}: no such file`)
-  return content
+/**
+ * Reads a seed file, and the files that it names.
+ * @param topic the default topic of a data file's records (default: its base name)
+ * @throws TypeError if it is invalid
+ */
+export async function readSeed(
+  path: string,
+  storage: SeedStorage,
+  topic?: string,
+): Promise<LoadedSeed> {
+  const format = seedFormatOf(path)
+  const parsed = await parseSeed(requireFile(storage, path, MAX_MIB[format]), format, path, topic)
+  return withFiles(parsed, directoryOf(path), storage)
 }
 
-/** Reads the data files of a seed's topics. @param directory the prefix of relative paths */
-function withFiles(seed: LoadedSeed, directory: string): LoadedSeed {
-  const files = new Map<string, RecordSource>()
-  for (const [name, topic] of Object.entries(seed.topics ?? {})) {
-    if (topic?.file === undefined) continue
-    const path = /^([a-z]:)?[/\\]/i.test(topic.file) ? topic.file : directory + topic.file
-    const decodesAvro = topic.valueSchema !== undefined
-    const options = {
-      ...topic,
-      decodesAvro,
-      acceptsAmbiguity: true,
-      advise: (changes: RowOptions) => topicAdvice(topic, changes),
+/** Tests whether a seed names data files or schema files. */
+export const namesFiles = ({ topics = {}, schemas }: Seed): boolean =>
+  Object.values(topics).some((topic) => topic?.file !== undefined) || hasSchemaFiles(schemas)
+
+/**
+ * Reads the data files and the schema files of a valid seed.
+ * @param directory the prefix of relative paths
+ * @throws TypeError
+ */
+export async function withFiles(
+  seed: LoadedSeed,
+  directory: string,
+  storage: SeedStorage,
+): Promise<LoadedSeed> {
+  try {
+    const files = new Map<string, RecordSource>()
+    for (const [name, topic] of Object.entries(seed.topics ?? {})) {
+      if (topic?.file === undefined) continue
+      files.set(name, topicFile(name, topic, pathIn(directory, topic.file), storage))
     }
-    files.set(
-      name,
-      recordFile(readContent(path, 'jsonl'), path, () => name, options),
-    )
+    const loaded = { ...seed, ...(files.size > 0 && { files }) }
+    if (hasSchemaFiles(seed.schemas)) {
+      const { SchemaFiles } = await import('./schema-files.js')
+      loaded.schemas = await new SchemaFiles(seed.schemas!, directory, storage).resolve()
+    }
+    return Object.defineProperty(loaded, LOADED, { value: true })
+  } catch (error) {
+    if (error instanceof TypeError && seed.locate) error.message = seed.locate(error.message)
+    throw error
   }
-  return files.size === 0 ? seed : { ...seed, files }
+}
+
+function topicFile(
+  name: string,
+  topic: TopicSeed,
+  path: string,
+  storage: SeedStorage,
+): RecordSource {
+  const content = storage.read(path, MAX_MIB.jsonl)
+  if (content === undefined) throw new TypeError(`topics.${name}.file: ${path}: no such file`)
+  return recordFile(content, path, () => name, {
+    ...topic,
+    decodesAvro: topic.valueSchema !== undefined,
+    acceptsAmbiguity: true,
+    advise: (changes) => topicAdvice(topic, changes),
+  })
 }
 
 const seedAdvice = (topic: string, file: string, options: RowOptions): string =>

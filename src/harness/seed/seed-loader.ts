@@ -1,5 +1,7 @@
-import type { Admin } from '../../admin/admin.js'
+import type { Admin, TopicToCreate } from '../../admin/admin.js'
 import type { OffsetToCommit } from '../../admin/views.js'
+import { MAX_PARTITIONS_PER_BATCH } from '../../controller/topics/create-topics.js'
+import { addressText } from '../../env/net/address-text.js'
 import { ConfigException } from '../../metadata/config/config-exception.js'
 import { ConfigResourceType } from '../../metadata/config/resource.js'
 import { groupIds } from '../../observe/inspect/groups.js'
@@ -12,6 +14,7 @@ import type { TopicConfigs } from '../../record-io/record-summary.js'
 import type { SchemaRegistry } from '../../schema-registry/registry.js'
 import { configTexts } from '../options/config-texts.js'
 import type { LoadedSeed } from './loaded-seed.js'
+import { keepPartitionCounts } from './partition-changes.js'
 import {
   commitsOf,
   type GroupSeed,
@@ -23,7 +26,7 @@ import {
 import type { SeedSerializer } from './seed-serializer.js'
 import { type RecordRun, runsOf, TransactionWriter } from './seed-transactions.js'
 import { shareGroupsWarning } from './share-groups-warning.js'
-import { registerSubjects } from './subject-registration.js'
+import { registerSubjects, updateSubject } from './subject-registration.js'
 
 const ALL_CONTEXTS = ':*:'
 
@@ -61,7 +64,7 @@ export class SeedLoader {
   }
 
   /**
-   * Applies the startup seeds. Existing groups and subjects are left unchanged, and so are the records of
+   * Applies the startup seeds. Existing groups and partition counts are left unchanged, and so are the records of
    * topics that have had records, so that a second start does not add the same records again.
    * @returns warnings
    * @throws TypeError, KafkaError or RegistryError if a seed cannot be applied
@@ -80,6 +83,9 @@ export class SeedLoader {
       )
     const names = seeds.flatMap(({ topics = {} }) => Object.keys(topics))
     const filled = new Set(names.filter(hasHadRecords))
+    const counts = new Map(
+      [...metadata.topicsByName].map(([name, { partitions }]) => [name, partitions.size]),
+    )
     const warnings: string[] = []
     for (const seed of seeds) {
       const absent = {
@@ -89,16 +95,51 @@ export class SeedLoader {
         }),
         groups: without(seed.groups, groups),
         shareGroups: without(seed.shareGroups, groups),
-        schemas: without(seed.schemas, subjects),
       }
       const skipped = shareGroupsWarning(Object.keys(absent.shareGroups ?? {}), metadata.features)
       if (skipped !== undefined) {
         warnings.push(skipped)
         absent.shareGroups = {}
       }
-      warnings.push(...(await this.apply(absent, filled)))
+      const fitted = keepPartitionCounts(absent, counts, () => this.#address())
+      const unwritten = new Set([...filled, ...fitted.deferred])
+      warnings.push(
+        ...fitted.warnings,
+        ...(await this.#applyEdited(fitted.seed, subjects, unwritten)),
+      )
     }
     return warnings
+  }
+
+  /** Like {@link apply}, but an edit that an existing subject rejects is only a warning. */
+  async #applyEdited(
+    seed: LoadedSeed,
+    existing: ReadonlySet<string>,
+    filled: ReadonlySet<string>,
+  ): Promise<string[]> {
+    const subjects = Object.entries(seed.schemas ?? {})
+    if (!subjects.some(([name]) => existing.has(name))) return this.apply(seed, filled)
+    const { locate = (message: string) => message } = seed
+    const registry = await this.options.registry!()
+    const warnings: string[] = []
+    try {
+      for (const [name, subject] of subjects) {
+        if (existing.has(name)) warnings.push(...(await updateSubject(registry, name, subject)))
+        else await registerSubjects(registry, { [name]: subject })
+      }
+      return [...warnings, ...(await this.#apply({ ...seed, schemas: {} }, filled))].map(locate)
+    } catch (error) {
+      // A record may be invalid only because its schema was rejected.
+      if (error instanceof Error)
+        error.message = [error.message, ...warnings].map(locate).join('; ')
+      throw error
+    }
+  }
+
+  /** Returns the first client listener of a running broker. */
+  #address(): string {
+    const { metadata, nodeId } = this.options.running.services
+    return addressText(metadata.brokers.get(nodeId)!.listeners[0]!)
   }
 
   async #apply(seed: LoadedSeed, filled: ReadonlySet<string>): Promise<string[]> {
@@ -248,13 +289,20 @@ export class SeedLoader {
     const { metadata } = running.services
     const absent = topics.filter(([name]) => !metadata.topicsByName.has(name))
     const present = topics.filter(([name]) => metadata.topicsByName.has(name))
-    await admin.createTopics(
-      absent.map(([name, seed]) => ({
-        name,
-        partitions: seed?.partitions ?? this.#impliedPartitions(planned.get(name)!),
-        configs: configTexts(seed?.configs),
-      })),
-    )
+    let batch: TopicToCreate[] = []
+    let batchPartitions = 0
+    for (const [name, seed] of absent) {
+      const plan = planned.get(name)!
+      if (batchPartitions + plan.partitions > MAX_PARTITIONS_PER_BATCH) {
+        await admin.createTopics(batch)
+        batch = []
+        batchPartitions = 0
+      }
+      const partitions = seed?.partitions ?? this.#impliedPartitions(plan)
+      batch.push({ name, partitions, configs: configTexts(seed?.configs) })
+      batchPartitions += plan.partitions
+    }
+    await admin.createTopics(batch)
     for (const [name, seed] of present)
       await admin.setTopicConfigs(name, configTexts(seed?.configs))
   }
@@ -296,12 +344,7 @@ async function withFileRecords(
   for (const name of listed.keys()) {
     const { file, valueSchema } = topics![name] ?? {}
     if (file === undefined) continue
-    const source = files?.get(name)
-    if (source === undefined) {
-      throw new TypeError(
-        `topics.${name}.file: the control API reads no files; use samsa start --seed or samsa import`,
-      )
-    }
+    const source = files!.get(name)!
     sources.push([file, valueSchema ? await serializer!.file(source, valueSchema) : source])
   }
   return async function* () {

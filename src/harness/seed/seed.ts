@@ -57,7 +57,7 @@ export interface Seed {
   readonly groups?: Readonly<Record<string, GroupSeed>>
   /** Share groups by group id. */
   readonly shareGroups?: Readonly<Record<string, ShareGroupSeed>>
-  /** Schema registry subjects by name. At startup, existing subjects are skipped. */
+  /** Schema registry subjects by name. At startup, an edited schema becomes a new version. */
   readonly schemas?: Readonly<Record<string, SubjectSeed>>
 }
 
@@ -89,7 +89,8 @@ export function checkSeed(value: unknown): Seed {
   for (const [subject, versions] of Object.entries(objectAt('schemas', seed.schemas ?? {}))) {
     checkSubject(`schemas.${subject}`, versions)
   }
-  return seed as Seed
+  // In YAML, a section without entries is null.
+  return Object.fromEntries(Object.entries(seed).filter(([, section]) => section !== null))
 }
 
 /** @throws TypeError */

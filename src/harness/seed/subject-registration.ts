@@ -1,11 +1,16 @@
 import type { SchemaRegistry } from '../../schema-registry/registry.js'
-import { RegistryError } from '../../schema-registry/registry-error.js'
-import { type SubjectSeed, schemaContent } from './schema-seed.js'
+import { REGISTRY_ERRORS, RegistryError } from '../../schema-registry/registry-error.js'
+import {
+  type SchemaSeed,
+  type SubjectSeed,
+  type SubjectSeeds,
+  schemaContent,
+} from './schema-seed.js'
 
 /** @throws RegistryError that names the subject */
 export async function registerSubjects(
   registry: SchemaRegistry,
-  subjects: Readonly<Record<string, SubjectSeed>>,
+  subjects: SubjectSeeds,
 ): Promise<void> {
   for (const [subject, { compatibility, versions = [] }] of Object.entries(subjects)) {
     if (compatibility !== undefined) {
@@ -23,3 +28,59 @@ export async function registerSubjects(
     }
   }
 }
+
+/**
+ * Applies the edits of a subject that an earlier start has registered.
+ * @returns warnings about each change, and about a schema that the registry rejects
+ */
+export async function updateSubject(
+  registry: SchemaRegistry,
+  subject: string,
+  { compatibility, versions = [] }: SubjectSeed,
+): Promise<string[]> {
+  const warnings: string[] = []
+  const { compatibilityLevel } = await registry.config(subject, { defaultToGlobal: true })
+  if (compatibility !== undefined && compatibility !== compatibilityLevel) {
+    await registry.updateConfig(subject, { compatibilityLevel: compatibility })
+    warnings.push(
+      `the seed changed the compatibility from ${compatibilityLevel} to ${compatibility}`,
+    )
+  }
+  try {
+    for (const edited of await editedVersions(registry, subject, versions)) {
+      const { version } = await registry.register(subject, schemaContent(edited))
+      warnings.push(`registered the changed schema as version ${version}`)
+    }
+  } catch (error) {
+    if (!isRejection(error)) throw error
+    const remedy =
+      error.errorCode === REGISTRY_ERRORS.INCOMPATIBLE_SCHEMA[1]
+        ? `Make it compatible, or add "compatibility: NONE" to the subject ${subject} in the seed`
+        : 'Correct the problem'
+    warnings.push(`the changed schema was not registered. ${remedy}, and restart. ${error.message}`)
+  }
+  return warnings.map((warning) => `schemas.${subject}: ${warning}`)
+}
+
+/**
+ * Returns the versions after the last one that the subject has, or else only the newest. An older version
+ * must not become the latest, and a deleted one must not return.
+ */
+async function editedVersions(
+  registry: SchemaRegistry,
+  subject: string,
+  versions: readonly SchemaSeed[],
+): Promise<readonly SchemaSeed[]> {
+  for (let i = versions.length - 1; i >= 0; i--) {
+    try {
+      await registry.lookUp(subject, schemaContent(versions[i]!), { deleted: true })
+      return versions.slice(i + 1)
+    } catch (error) {
+      if (!isRejection(error)) throw error
+    }
+  }
+  return versions.slice(-1)
+}
+
+const isRejection = (error: unknown): error is RegistryError =>
+  error instanceof RegistryError && error.status < 500

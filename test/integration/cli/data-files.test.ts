@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import fc from 'fast-check'
 import t from 'tap'
 import { runCommand } from '../../../src/cli/commands/run.js'
+import { ControlClient } from '../../../src/cli/control/client.js'
 import { startBroker } from '../../../src/index.js'
 import { ArraySplitter } from '../../../src/record-io/json-array.js'
 import { containing } from '../../support/assert-match.js'
@@ -155,8 +156,8 @@ t.test('a schema gives types to CSV cells', async (t) => {
 })
 
 t.test('a seed from the control API reads no files', async (t) => {
-  const seed = JSON.stringify({ topics: { remote: { file: file('x.csv', 'a\n1') } } })
-  await t.rejects(samsa('seed', file('seed.json', seed), '--control', broker.controlUrl!), {
+  const seed = { topics: { remote: { file: file('x.csv', 'a\n1') } } }
+  await t.rejects(new ControlClient(broker.controlUrl!).post('/seed', seed), {
     message: /reads no files/,
   })
 })

@@ -43,6 +43,7 @@ const operations: Readonly<Record<string, (...args: never[]) => unknown>> = {
   },
   reset: () => cluster.reset(),
   seed: (seed: Seed) => cluster.seed(seed),
+  writeFile: (name: string, content: string) => writeFileSync(join(directory, name), content),
   seedFile(name: string, content: string) {
     writeFileSync(join(directory, name), content)
     return cluster.seed(join(directory, name))

@@ -4,12 +4,13 @@ import { JSON_TYPE } from '../../../http/router.js'
 import { flag, type JsonSchema, text } from '../../../http/schema.js'
 import type { Mutex } from '../../../util/mutex.js'
 import type { LoadedSeed } from '../../seed/loaded-seed.js'
-import { parseSeed, type SeedFormat } from '../../seed/seed-file.js'
+import { namesFiles, parseSeed, type SeedFormat } from '../../seed/seed-file.js'
 import type { RestoreResult } from '../../snapshot/broker-content.js'
 import type { BrokerSnapshot } from '../../snapshot/snapshot.js'
 import { UndoError } from '../../snapshot/undo.js'
 import type { ControlContext } from '../context.js'
 import { Done, ResetResult, Seeded, SeedModel, SnapshotModel, Snapshots } from '../models.js'
+import { seedUploadRoutes } from './seed-uploads.js'
 
 const MEDIA_TYPES: Readonly<Record<string, SeedFormat>> = {
   [JSON_TYPE]: 'json',
@@ -35,6 +36,7 @@ const MAX_SNAPSHOT_BYTES = 256 * 1024 * 1024
 /** Routes for seeds, resets and snapshots. */
 export const contentRoutes = (changeLock: Mutex): readonly Route<ControlContext>[] => [
   seedRoute(changeLock),
+  ...seedUploadRoutes(changeLock),
   ...resetRoutes(changeLock),
   ...snapshotRoutes(new SnapshotStore(), changeLock),
 ]
@@ -197,5 +199,10 @@ async function seedIn(content: string, format: SeedFormat, topic = ''): Promise<
   if (Object.hasOwn(seed.topics ?? {}, '')) {
     throw badRequest('Some records have no topic: specify a default with ?topic=NAME')
   }
-  return seed
+  if (!namesFiles(seed)) return seed
+  throw new HttpError(
+    400,
+    'SEED_NAMES_FILES',
+    'The seed names files, but the control API reads no files. Load it with samsa seed, which uploads them',
+  )
 }

@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -76,6 +77,8 @@ public final class Samsa
 
   private final List<String> options;
   private final List<Seed> seeds = new ArrayList<>();
+  /** The seeds whose data depends on their location. */
+  private final Set<Seed> uploaded = ConcurrentHashMap.newKeySet();
   private Duration timeout = Duration.ofSeconds(10);
   /** The number of test classes using the broker. Nested classes share it with their outer class. */
   private int users;
@@ -138,22 +141,35 @@ public final class Samsa
    * a test, or in {@code @BeforeAll}, ends with that test or class.
    */
   public Samsa seed(String json) {
-    return addSeed(new Seed(json, "application/json", ""));
+    return addSeed(new Seed(json, "application/json", "", null));
   }
 
-  /** Like {@link #seed(String)}, for a YAML, JSON, JSONL or CSV file. */
+  /** Like {@link #seed(String)}, for a seed file or a data file. */
   public Samsa seed(Path file) {
     return addSeed(Seed.read(file));
   }
 
   private void load(Seed seed) {
-    send("POST", "/seed?topic=" + name(seed.topic()), seed.content(), seed.mediaType());
+    if (seed.fitsOneRequest()) {
+      try {
+        send("POST", "/seed?topic=" + name(seed.topic()), seed.content(), seed.mediaType());
+        return;
+      } catch (SamsaException e) {
+        if (!"SEED_NAMES_FILES".equals(e.code)) throw e;
+      }
+    }
+    seed.upload(url, controlToken());
+    uploaded.add(seed);
+  }
+
+  private boolean isAdded(Seed seed) {
+    return seeds.stream().anyMatch(each -> uploaded.contains(each) ? each.equals(seed) : each.hasSameText(seed));
   }
 
   private Samsa addSeed(Seed seed) {
     boolean isPermanent = users == 0;
     // Several classes may declare the shared broker with the same seed.
-    if (isShared && isPermanent && seeds.contains(seed)) return this;
+    if (isShared && isPermanent && isAdded(seed)) return this;
     if (process != null) load(seed);
     if (isPermanent) seeds.add(seed);
     return this;
@@ -638,7 +654,8 @@ public final class Samsa
     }
     Map<String, Object> result = Json.object(Json.read(response.body()));
     if (response.statusCode() == 200) return result;
-    throw new SamsaException((String) Json.object(result.get("error")).get("message"));
+    Map<String, Object> error = Json.object(result.get("error"));
+    throw new SamsaException((String) error.get("message"), (String) error.get("code"));
   }
 
   private static String name(String text) {

@@ -2,12 +2,20 @@ package samsa;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 
-/** @param topic the default topic of JSONL and CSV records */
-record Seed(String content, String mediaType, String topic) {
+/**
+ * @param content null if the file is too large or is not UTF-8 text
+ * @param topic the default topic of JSONL and CSV records
+ * @param file null for an inline seed
+ */
+record Seed(String content, String mediaType, String topic, Path file) {
+  /** The largest request that the control API accepts. */
+  private static final int MAX_BODY_BYTES = 16 * 1024 * 1024;
 
   static Seed read(Path file) {
     String name = file.getFileName().toString();
@@ -19,13 +27,40 @@ record Seed(String content, String mediaType, String topic) {
           case ".jsonl", ".ndjson" -> "application/jsonl";
           case ".csv" -> "text/csv";
           case ".tsv" -> "text/tab-separated-values";
-          default -> throw new SamsaException(
-              file + ": the name of a seed file must end in .yaml, .yml, .json, .jsonl, .ndjson, .csv, .tsv");
+          default -> null;
         };
     try {
-      return new Seed(Files.readString(file), mediaType, name.substring(0, dot));
+      boolean isText = mediaType != null && Files.size(file) <= MAX_BODY_BYTES;
+      return new Seed(isText ? Files.readString(file) : null, mediaType, name.substring(0, dot), file);
+    } catch (CharacterCodingException e) {
+      return new Seed(null, null, null, file);
     } catch (IOException e) {
-      throw new UncheckedIOException("Cannot read the seed file " + file + " as UTF-8", e);
+      throw new UncheckedIOException("Cannot read the seed file " + file, e);
+    }
+  }
+
+  boolean hasSameText(Seed other) {
+    return equals(new Seed(other.content, other.mediaType, other.topic, file));
+  }
+
+  boolean fitsOneRequest() {
+    return content != null && content.getBytes(StandardCharsets.UTF_8).length <= MAX_BODY_BYTES;
+  }
+
+  /** Runs {@code samsa seed}, which accepts every seed but takes longer than a request. */
+  void upload(String controlUrl, String controlToken) {
+    String name = file == null ? "-" : file.toString();
+    var builder = new ProcessBuilder(Executable.find(), "seed", "--control", controlUrl, "--", name);
+    builder.environment().put("SAMSA_CONTROL_TOKEN", controlToken);
+    try {
+      Process process = builder.redirectErrorStream(true).start();
+      try (var input = process.getOutputStream()) {
+        if (file == null) input.write(content.getBytes(StandardCharsets.UTF_8));
+      }
+      String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      if (process.waitFor() != 0) throw new SamsaException(output.strip());
+    } catch (IOException | InterruptedException e) {
+      throw new SamsaException("Failed to run samsa seed " + name, e);
     }
   }
 }

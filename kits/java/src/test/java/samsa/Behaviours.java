@@ -67,6 +67,7 @@ public final class Behaviours {
       }
       case "reset" -> samsa.reset();
       case "seed" -> samsa.seed(Json.write(call.get(1)));
+      case "writeFile" -> Files.writeString(directory.resolve(name), (String) second);
       case "seedFile" -> samsa.seed(Files.writeString(directory.resolve(name), (String) second));
       case "produce" -> samsa.produce(name, List.of(Json.object(second)), Json.object(call.get(3)));
       case "produceMany" -> samsa.produce(name, Collections.nCopies(number(second), "a").toArray(String[]::new));

@@ -1,0 +1,78 @@
+package samsa
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/url"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"unicode/utf8"
+)
+
+const (
+	// maxBodyBytes is the largest request that the control API accepts.
+	maxBodyBytes = 16 << 20
+	// stdin is the file name with which samsa seed reads its input.
+	stdin = "-"
+)
+
+var seedMediaTypes = map[string]string{
+	".yaml":   "application/yaml",
+	".yml":    "application/yaml",
+	".json":   "application/json",
+	".jsonl":  "application/jsonl",
+	".ndjson": "application/jsonl",
+	".csv":    "text/csv",
+	".tsv":    "text/tab-separated-values",
+}
+
+// Seed adds topics, records and offsets to the seed, which Reset restores.
+func (b *Broker) Seed(seed Spec) {
+	b.t.Helper()
+	content, err := json.Marshal(withBytes(seed))
+	if err == nil {
+		err = b.loadSeed(stdin, content, "application/json", "")
+	}
+	if err != nil {
+		b.logReport()
+		b.t.Fatalf("samsa: %v", err)
+	}
+}
+
+// SeedFile is like Seed, for a seed file or a data file.
+func (b *Broker) SeedFile(path string) {
+	b.t.Helper()
+	extension := filepath.Ext(path)
+	content, err := os.ReadFile(path)
+	if err == nil {
+		topic := strings.TrimSuffix(filepath.Base(path), extension)
+		err = b.loadSeed(path, content, seedMediaTypes[strings.ToLower(extension)], topic)
+	}
+	if err != nil {
+		b.t.Fatalf("samsa: %s: %v", path, err)
+	}
+}
+
+// loadSeed sends a seed in one request. If it is binary, is too large or names other files, samsa seed uploads it.
+func (b *Broker) loadSeed(path string, content []byte, mediaType, topic string) error {
+	if mediaType != "" && len(content) <= maxBodyBytes && utf8.Valid(content) {
+		err := b.send("POST", "/seed?topic="+url.QueryEscape(topic), content, mediaType, nil)
+		var rejection apiError
+		if !errors.As(err, &rejection) || rejection.Code != "SEED_NAMES_FILES" {
+			return err
+		}
+	}
+	command := exec.Command(executable(), "seed", "--control", b.ControlURL, "--", path)
+	command.Env = append(os.Environ(), "SAMSA_CONTROL_TOKEN="+b.ControlToken)
+	if path == stdin {
+		command.Stdin = bytes.NewReader(content)
+	}
+	if output, err := command.CombinedOutput(); err != nil {
+		return fmt.Errorf("%w: %s", err, bytes.TrimSpace(output))
+	}
+	return nil
+}

@@ -1,0 +1,169 @@
+import { schemaTypeOfFile } from '../../schema-registry/file-type.js'
+import type { SchemaReference, SchemaType } from '../../schema-registry/model.js'
+import { textOf } from '../../util/text.js'
+import { importsOf, topLevelAvroNames } from './schema-imports.js'
+import {
+  LATEST_VERSION,
+  type SchemaSeed,
+  type SubjectSeed,
+  type SubjectSeeds,
+  schemaPathOf,
+} from './schema-seed.js'
+import { directoryOf, pathIn, type SeedStorage } from './seed-storage.js'
+
+const MAX_SCHEMA_MIB = 32
+
+/**
+ * Replaces the paths in a seed's subjects with the files' text. Each imported file becomes a reference
+ * to the subject that has it as its last version, or else to a new subject with the name of the import.
+ */
+export class SchemaFiles {
+  /** The finished subjects, each after those that it imports. */
+  readonly #resolved = new Map<string, SubjectSeed>()
+  readonly #declared: ReadonlyMap<string, SubjectSeed>
+  /** The subject of each path. */
+  readonly #owners = new Map<string, string>()
+  readonly #texts = new Map<string, string | undefined>()
+
+  /** @param directory the prefix of relative paths */
+  constructor(
+    subjects: SubjectSeeds,
+    private readonly directory: string,
+    private readonly storage: SeedStorage,
+  ) {
+    this.#declared = new Map(Object.entries(subjects))
+    for (const [subject, { versions = [] }] of this.#declared) {
+      const path = this.#pathOf(versions.at(-1))
+      if (path !== undefined && !this.#owners.has(path)) this.#owners.set(path, subject)
+    }
+  }
+
+  /** @throws TypeError that names the subject and the file */
+  async resolve(): Promise<SubjectSeeds> {
+    for (const subject of this.#declared.keys()) {
+      try {
+        await this.#resolveSubject(subject, [])
+      } catch (error) {
+        throw new TypeError(`schemas.${subject}: ${(error as Error).message}`, { cause: error })
+      }
+    }
+    return Object.fromEntries(this.#resolved)
+  }
+
+  /** @param importers the chain of files that has led to this subject */
+  async #resolveSubject(subject: string, importers: readonly string[]): Promise<void> {
+    if (this.#resolved.has(subject)) return
+    const seed = this.#declared.get(subject)!
+    const versions: SchemaSeed[] = []
+    for (const version of seed.versions ?? []) {
+      const path = this.#pathOf(version)
+      versions.push(path === undefined ? version : await this.#load(path, version, importers))
+    }
+    this.#resolved.set(subject, { ...seed, versions })
+  }
+
+  async #load(
+    path: string,
+    given: Omit<SchemaSeed, 'schema'>,
+    importers: readonly string[],
+  ): Promise<SchemaSeed> {
+    const schema = this.#text(path)
+    if (schema === undefined) throw new TypeError(`${path}: no such file`)
+    const schemaType = given.schemaType ?? schemaTypeOfFile(path, schema)!
+    if (given.references !== undefined) return { schema, schemaType, references: given.references }
+    const references: SchemaReference[] = []
+    for (const name of await importsOf(schemaType, schema)) {
+      // The registry reports a name that nothing defines.
+      const found = this.#find(schemaType, name, path)
+      if (found === undefined || found === path) continue
+      const subject = await this.#import(found, name, schemaType, [...importers, path])
+      // One Avro file can define several types, which must not be defined twice.
+      if (schemaType === 'AVRO' && references.some((each) => each.subject === subject)) continue
+      references.push({ name, subject, version: LATEST_VERSION })
+    }
+    return { schema, schemaType, references }
+  }
+
+  /** Resolves an imported file, and returns its subject. */
+  async #import(
+    path: string,
+    name: string,
+    schemaType: SchemaType,
+    importers: readonly string[],
+  ): Promise<string> {
+    if (importers.includes(path)) {
+      throw new TypeError(
+        `a schema registry cannot store the circular imports ${[...importers, path].join(' -> ')}. Move these types into one file`,
+      )
+    }
+    const owner = this.#owners.get(path)
+    if (owner !== undefined) {
+      await this.#resolveSubject(owner, importers)
+      return owner
+    }
+    const version = await this.#load(path, { schemaType }, importers)
+    const subject = this.#unusedSubject(name.replace(/^(\.\.?\/)+/, ''))
+    this.#owners.set(path, subject)
+    // The seed may list the subject only to set its compatibility level.
+    this.#resolved.delete(subject)
+    this.#resolved.set(subject, { ...this.#declared.get(subject), versions: [version] })
+    return subject
+  }
+
+  /** Adds a number if different files are imported by the same name. */
+  #unusedSubject(name: string): string {
+    for (let number = 1; ; number++) {
+      const subject = number === 1 ? name : `${name}-${number}`
+      const seed = this.#resolved.get(subject) ?? this.#declared.get(subject)
+      if (!seed?.versions?.length) return subject
+    }
+  }
+
+  #find(type: SchemaType, name: string, importer: string): string | undefined {
+    if (type === 'AVRO') return this.#findAvroType(name, importer)
+    const roots = type === 'JSON' ? [directoryOf(importer)] : this.#protobufRoots(importer)
+    return roots.map((root) => pathIn(root, name)).find((path) => this.#text(path) !== undefined)
+  }
+
+  /** Returns the file's directory and its parents, up to the first that contains the seed. */
+  #protobufRoots(importer: string): string[] {
+    const seedDirectory = pathIn(this.directory, '')
+    let root = directoryOf(importer)
+    const roots = [root]
+    while (!seedDirectory.startsWith(root) && !root.endsWith('../')) {
+      root = directoryOf(root.slice(0, -1))
+      roots.push(root)
+    }
+    return roots
+  }
+
+  /** Avro has no import statement, so this searches the seed's files, and then the importer's directory. */
+  #findAvroType(name: string, importer: string): string | undefined {
+    const defines = (path: string): boolean =>
+      topLevelAvroNames(this.#text(path) ?? '').includes(name)
+    const known = [...this.#owners.keys()].find(defines)
+    if (known !== undefined) return known
+    const siblings = this.storage.list(directoryOf(importer))
+    const found = siblings.filter((path) => /\.avsc$/i.test(path) && defines(path))
+    if (found.length <= 1) return found[0]
+    throw new TypeError(
+      `${importer} uses ${name}, which ${found.sort().join(' and ')} define. Add the right file to the seed as a subject`,
+    )
+  }
+
+  #pathOf(version: SchemaSeed | undefined): string | undefined {
+    const path = version && schemaPathOf(version)
+    return path && pathIn(this.directory, path)
+  }
+
+  #text(path: string): string | undefined {
+    if (this.#texts.has(path)) return this.#texts.get(path)
+    const content = this.storage.read(path, MAX_SCHEMA_MIB)
+    try {
+      this.#texts.set(path, content && textOf(content).replaceAll(/\r\n?/g, '\n'))
+    } catch (error) {
+      throw new TypeError(`${path}: ${(error as Error).message}`, { cause: error })
+    }
+    return this.#texts.get(path)
+  }
+}

@@ -1,0 +1,75 @@
+import { absolutePath } from '../../env/disk/absolute-path.js'
+import { NodeDisk } from '../../env/disk/node-disk.js'
+
+const MIB = 1024 * 1024
+
+/** The place from which a seed reads its files: this machine's disk, or an upload. */
+export interface SeedStorage {
+  /**
+   * @returns undefined if the file does not exist
+   * @throws TypeError if it is unreadable or too large
+   */
+  read(path: string, maxMib: number): Buffer | undefined
+  /** Returns the paths in a directory. @param directory a result of {@link directoryOf} */
+  list(directory: string): readonly string[]
+}
+
+export const diskStorage: SeedStorage = {
+  read(path, maxMib) {
+    const disk = new NodeDisk()
+    try {
+      requireSize(path, disk.stat(absolutePath(path))?.size ?? 0, maxMib)
+      return disk.readFile(absolutePath(path))
+    } catch (error) {
+      if (error instanceof TypeError) throw error
+      throw new TypeError(`${path}: ${(error as Error).message}`, { cause: error })
+    }
+  },
+  list(directory) {
+    const entries = new NodeDisk().list(absolutePath(directory)) ?? []
+    return entries.map(({ name }) => directory + name)
+  },
+}
+
+/** @param files the content by path */
+export const memoryStorage = (files: ReadonlyMap<string, Buffer>): SeedStorage => ({
+  read(path, maxMib) {
+    requireSize(path, files.get(path)?.length ?? 0, maxMib)
+    return files.get(path)
+  },
+  list: (directory) => [...files.keys()].filter((path) => directoryOf(path) === directory),
+})
+
+function requireSize(path: string, bytes: number, maxMib: number): void {
+  if (bytes <= maxMib * MIB) return
+  throw new TypeError(
+    `${path}: the file exceeds the limit of ${maxMib} MiB for this format; load large JSONL or CSV files with samsa import`,
+  )
+}
+
+/** @throws TypeError that names the file */
+export function requireFile(storage: SeedStorage, path: string, maxMib: number): Buffer {
+  const content = storage.read(path, maxMib)
+  if (content === undefined) throw new TypeError(`${path}: no such file`)
+  return content
+}
+
+/** Returns a path up to and including its last separator; empty for the working directory. */
+export const directoryOf = (path: string): string => path.replace(/[^/\\]*$/, '')
+
+/**
+ * Resolves a path that a file contains. The result is the same on every platform, because files are
+ * shared, and an upload can come from another platform.
+ *
+ * @param directory a result of {@link directoryOf}
+ */
+export function pathIn(directory: string, path: string): string {
+  const isAbsolute = /^([a-z]:)?[/\\]/i.test(path)
+  const steps: string[] = []
+  for (const step of (isAbsolute ? path : directory + path).split(/[/\\]/)) {
+    const hasParent = Boolean(steps.at(-1)) && steps.at(-1) !== '..'
+    if (step === '..' && hasParent) steps.pop()
+    else if (step !== '.') steps.push(step)
+  }
+  return steps.join('/')
+}
