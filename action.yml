@@ -4,6 +4,9 @@ author: samsa
 branding: { icon: box, color: orange }
 
 inputs:
+  project:
+    description: Project file, such as samsa.config.yaml; its ports and its data directory are not used
+    default: ''
   port:
     description: Broker port; 0 picks a free port
     default: '9092'
@@ -11,8 +14,8 @@ inputs:
     description: Control API port on localhost; 0 picks a free port
     default: '9080'
   profile:
-    description: Default settings, one of test (no production delays), fast (test with shorter waits for consumers), strict (test with Kafka's transient errors), ci (fast and strict) or kafka (Apache Kafka's defaults)
-    default: test
+    description: Default settings, one of test (no production delays), fast (test with shorter waits for consumers), strict (test with Kafka's transient errors), ci (fast and strict) or kafka (Apache Kafka's defaults). If empty, SAMSA_PROFILE or the project file selects it, and otherwise it is test
+    default: ''
   seed:
     description: Seed file with initial topics, records and offsets (YAML, JSON, JSONL or CSV)
     default: ''
@@ -27,6 +30,9 @@ outputs:
   control-url:
     description: URL of the control API
     value: ${{ steps.start.outputs.control-url }}
+  schema-registry-url:
+    description: URL of the schema registry, if one runs
+    value: ${{ steps.start.outputs.schema-registry-url }}
 
 runs:
   using: composite
@@ -44,6 +50,7 @@ runs:
       env:
         PORT: ${{ inputs.port }}
         CONTROL_PORT: ${{ inputs.control-port }}
+        PROJECT: ${{ inputs.project }}
         PROFILE: ${{ inputs.profile }}
         SEED: ${{ inputs.seed }}
         ARGUMENTS: ${{ inputs.arguments }}
@@ -53,10 +60,12 @@ runs:
         # The log can contain the console token.
         rm -f "$log"
         (umask 077 && : > "$log")
+        if [[ -z $PROFILE$PROJECT${SAMSA_PROFILE-} ]]; then PROFILE="test"; fi
         # $ARGUMENTS is unquoted so that it splits into words.
         # shellcheck disable=SC2086
         nohup "$samsa" start --memory --port "$PORT" --control-port "$CONTROL_PORT" \
-          --profile "$PROFILE" ${SEED:+--seed "$SEED"} $ARGUMENTS > "$log" 2>&1 &
+          ${PROJECT:+--project "$PROJECT"} ${PROFILE:+--profile "$PROFILE"} ${SEED:+--seed "$SEED"} \
+          $ARGUMENTS > "$log" 2>&1 &
         echo "SAMSA_PID=$!" >> "$GITHUB_ENV"
         until grep -q '^its control API is at ' "$log"; do
           kill -0 $! 2> /dev/null || { cat "$log"; exit 1; }
@@ -65,6 +74,7 @@ runs:
         control=$(sed -n 's/^its control API is at //p' "$log")
         echo "SAMSA_CONTROL_URL=$control" >> "$GITHUB_ENV"
         echo "control-url=$control" >> "$GITHUB_OUTPUT"
+        echo "schema-registry-url=$(sed -n 's/^its schema registry is at //p' "$log")" >> "$GITHUB_OUTPUT"
         if [[ $ARGUMENTS =~ --control-token(=|[[:space:]]+)([^[:space:]]+) ]]; then
           export SAMSA_CONTROL_TOKEN=${BASH_REMATCH[2]}
         fi

@@ -2,6 +2,7 @@ package samsa
 
 import (
 	"bufio"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"io"
@@ -17,16 +18,15 @@ import (
 	"time"
 )
 
-const (
-	stopTimeout = 10 * time.Second
-	registry    = "--schema-registry"
-)
+const stopTimeout = 10 * time.Second
 
 var (
 	controlURL  = regexp.MustCompile(`control API is at (\S+)`)
 	registryURL = regexp.MustCompile(`schema registry is at (\S+)`)
 	// Matches the path of the client properties file, which is next to the CA certificate.
-	login = regexp.MustCompile(`in with (.*)$`)
+	login = regexp.MustCompile(`logs? in with (.*)`)
+	// Matches the last line of a broker that has a project file.
+	projectLine = regexp.MustCompile(`^its project file is `)
 )
 
 // process is a running samsa command. It exits when its input is closed, also if the test binary is killed.
@@ -47,7 +47,11 @@ func sharedProcess(options []string) (*process, error) {
 }
 
 func launch(options []string) (*process, error) {
-	defaults := []string{"start", "--memory", "--port", "0", "--control-port", "0", "--profile", "test"}
+	defaults := []string{"start", "--memory", "--port", "0", "--control-port", "0"}
+	hasProject := hasOption(options, "--project") && !hasOption(options, "--no-project")
+	if !hasProject {
+		defaults = append(defaults, "--profile", cmp.Or(os.Getenv("SAMSA_PROFILE"), "test"))
+	}
 	command := exec.Command(executable(), append(append(defaults, "--exit-with-parent", "--log-level", "warn"), options...)...)
 	command.Stderr = os.Stderr
 	command.Env = append(os.Environ(), "SAMSA_STOP_ON_EOF=1")
@@ -63,17 +67,24 @@ func launch(options []string) (*process, error) {
 		return nil, err
 	}
 	p := &process{command, input, Broker{ControlToken: controlToken(options), Timeout: 10 * time.Second, Settle: 50 * time.Millisecond}}
-	lines := bufio.NewScanner(output)
-	if slices.ContainsFunc(options, func(option string) bool { return strings.HasPrefix(option, registry) }) {
-		p.broker.SchemaRegistryURL = find(lines, registryURL)
+	lastLine := controlURL
+	if hasProject {
+		lastLine = projectLine
+	} else if hasOption(options, "--tls") {
+		lastLine = login
 	}
-	p.broker.ControlURL = find(lines, controlURL)
-	if p.broker.ControlURL == "" {
+	message := readUntil(output, lastLine)
+	if message == "" {
 		p.stop()
 		return nil, errors.New("samsa exited during startup; see stderr for the cause")
 	}
-	if slices.Contains(options, "--tls") {
-		p.broker.CAFile = filepath.Join(filepath.Dir(find(lines, login)), "ca.pem")
+	p.broker.SchemaRegistryURL = find(message, registryURL)
+	p.broker.ControlURL = find(message, controlURL)
+	if properties := find(message, login); properties != "" {
+		caFile := filepath.Join(filepath.Dir(properties), "ca.pem")
+		if _, err := os.Stat(caFile); err == nil {
+			p.broker.CAFile = caFile
+		}
 	}
 	return p, nil
 }
@@ -125,12 +136,26 @@ func controlToken(options []string) string {
 	return token
 }
 
-// find returns an empty string if the output ends without a match.
-func find(lines *bufio.Scanner, pattern *regexp.Regexp) string {
-	for lines.Scan() {
-		if match := pattern.FindStringSubmatch(lines.Text()); match != nil {
-			return match[1]
+func hasOption(options []string, name string) bool {
+	return slices.ContainsFunc(options, func(option string) bool { return strings.HasPrefix(option+"=", name+"=") })
+}
+
+// readUntil returns the output up to a matching line, or an empty string if it ends without one.
+func readUntil(output io.Reader, lastLine *regexp.Regexp) string {
+	text := ""
+	for lines := bufio.NewScanner(output); lines.Scan(); {
+		text += lines.Text() + "\n"
+		if lastLine.MatchString(lines.Text()) {
+			return text
 		}
+	}
+	return ""
+}
+
+// find returns the pattern's first group, or an empty string if there is no match.
+func find(text string, pattern *regexp.Regexp) string {
+	if match := pattern.FindStringSubmatch(text); match != nil {
+		return match[1]
 	}
 	return ""
 }

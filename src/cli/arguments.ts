@@ -4,6 +4,8 @@ import { checkFaultSpec } from '../harness/faults/check-spec.js'
 import type { FaultSpec } from '../harness/faults/fault-spec.js'
 import { parseFault } from '../harness/faults/fault-text.js'
 import { PROFILE_NAMES, type ProfileName } from '../harness/options/profiles.js'
+import type { ProjectOptions } from '../harness/project/project.js'
+import type { LoadedSeed } from '../harness/seed/loaded-seed.js'
 import { type IamUsers, parseIamUsers } from '../security/sasl/iam/users.js'
 import { DEFAULT_HOST, DEFAULT_PORT, DEFAULT_REGISTRY_PORT } from './default-address.js'
 import type { Environment } from './environment.js'
@@ -24,6 +26,11 @@ export type LogLevel = (typeof LOG_LEVELS)[number]
 const CLOCKS = ['system', 'virtual'] as const
 
 const OPTIONS: Options = {
+  project: {
+    value: 'FILE',
+    help: 'Read options and seeds from this project file (default: ./samsa.config.yaml, if it exists)',
+  },
+  'no-project': { help: 'Ignore the project file' },
   port: {
     short: 'p',
     value: 'N',
@@ -107,7 +114,7 @@ const OPTIONS: Options = {
   profile: {
     value: 'NAME',
     choices: PROFILE_NAMES,
-    help: "Select a settings profile: kafka uses Kafka's defaults, test removes delays that only matter in production, fast is test with shorter waits for consumers, strict is test with Kafka's transient errors, ci is both fast and strict (default: kafka)",
+    help: "Select a settings profile: kafka uses Kafka's defaults, test removes delays that only matter in production, fast is test with shorter waits for consumers, strict is test with Kafka's transient errors, ci is both fast and strict (default: SAMSA_PROFILE or kafka)",
   },
   seed: {
     value: 'FILE',
@@ -202,8 +209,12 @@ export interface StartArguments {
   readonly schemaRegistryPort: number | undefined
   readonly clock: 'system' | 'virtual'
   readonly asVersion: string | undefined
-  /** Paths of seed files. */
-  readonly seeds: readonly string[]
+  /** The project's seeds, and the paths of other seed files. */
+  readonly seeds: readonly (LoadedSeed | string)[]
+  /** The options of the project file. Read only `config` and those without a flag from here. */
+  readonly project?: ProjectOptions
+  /** A line for the startup message about the project file. */
+  readonly projectNote?: string
   readonly faults: readonly FaultSpec[]
 }
 

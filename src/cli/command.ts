@@ -43,7 +43,8 @@ async function run(given: readonly string[], onStarted: () => void): Promise<num
   const notices: string[] = []
   if (invocation.kind === 'help') lines = invocation.lines
   else if (invocation.kind === 'version') lines = [SAMSA_VERSION]
-  else if (invocation.kind === 'start') lines = await startInBackground(args)
+  else if (invocation.kind === 'start')
+    lines = await startInBackground(args, invocation.args.projectNote)
   else if (invocation.kind === 'client') {
     const { runClientCommand } = await import('./commands/run.js')
     // Notices come after the output, where the user sees them, unless the output never ends.
@@ -69,7 +70,10 @@ async function run(given: readonly string[], onStarted: () => void): Promise<num
   return exitCode
 }
 
-async function startInBackground(args: readonly string[]): Promise<readonly string[]> {
+async function startInBackground(
+  args: readonly string[],
+  projectNote: string | undefined,
+): Promise<readonly string[]> {
   const { launch } = await import('./background/launch.js')
   const { findConsoleUrl } = await import('./console-discovery.js')
   const foreground = args.filter((each) => each !== BACKGROUND)
@@ -85,6 +89,7 @@ async function startInBackground(args: readonly string[]): Promise<readonly stri
     consoleUrl: findConsoleUrl(parseAddress(state.addresses.split(',')[0]!), process.env),
     logins: logins ?? undefined,
     servesClients: true,
+    projectNote,
   }
   return welcome(started, process.env, isStdoutTerminal() ? 'background' : undefined)
 }

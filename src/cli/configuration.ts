@@ -3,7 +3,7 @@ import type { Disk } from '../env/disk/disk.js'
 import { addressText } from '../env/net/address-text.js'
 import { systemRandom } from '../env/random.js'
 import { profileProperties } from '../harness/options/profiles.js'
-import { protocolOf } from '../harness/security/client-access.js'
+import { authorizerSettings, protocolOf } from '../harness/security/client-access.js'
 import { isLoopback, WILDCARDS } from '../metadata/config/broker-config.js'
 import { ALL_DIRECTORIES } from '../metadata/config/broker-config-rules.js'
 import { resolveConfigVariables } from '../metadata/config/config-providers.js'
@@ -50,7 +50,7 @@ const DOCKER = 'DOCKER'
 const DOCKER_HOST = 'host.docker.internal'
 const MISSING_ROLES =
   'process.roles is not set. ZooKeeper mode was removed in Apache Kafka 4. Add ' +
-  'process.roles=broker,controller; a single node derives the remaining settings'
+  'process.roles=broker,controller; a single node derives the remaining settings. For a YAML project file, use --project'
 
 export interface StartConfiguration extends NodeConfiguration {
   /** Names of the controller listeners that `--tls` and `--user` secure with generated credentials. */
@@ -61,7 +61,7 @@ export interface StartConfiguration extends NodeConfiguration {
 
 /**
  * Builds a node's configuration. Precedence, highest first: `--set`, the environment (with `--container`),
- * the file, the profile, single-node defaults.
+ * the properties file, the project file, the profile, single-node defaults.
  *
  * @param disk holds the data directories
  * @param files holds the configuration file
@@ -82,6 +82,8 @@ export function buildConfiguration(
   const unresolved = new Map([
     ...(container ? CONTAINER_DEFAULTS : []),
     ...profileProperties(args.profile),
+    ...authorizerSettings(args.project?.acls !== undefined),
+    ...Object.entries(args.project?.config ?? {}),
     ...kafkaSettings,
     ...(container ? [] : args.settings),
   ])
@@ -203,8 +205,9 @@ function javaProperties({ KAFKA_OPTS }: Environment): [string, string][] {
 }
 
 /** Returns the option that configures the listeners, for error messages. */
-function listenersOption({ settings, container, configFile }: StartArguments): string {
+function listenersOption({ settings, container, configFile, project }: StartArguments): string {
   if (new Map(settings).has('listeners')) return '--set listeners'
+  if (project?.config?.listeners !== undefined) return 'the project file'
   return container ? '--container' : `--config ${configFile}`
 }
 

@@ -1,5 +1,6 @@
 // The command tree. Only the definition of the invoked command is loaded.
-import { START, type StartArguments, toStartArguments } from './arguments.js'
+
+import { START, type StartArguments } from './arguments.js'
 import type { CommandForm } from './commands/command.js'
 import {
   type CommandDefinition,
@@ -10,12 +11,14 @@ import {
   parseCommand,
   splitArguments,
 } from './parser.js'
+import { resolveStartArguments } from './project/start-arguments.js'
 import { suggestion, UsageError } from './usage.js'
 
 /** Summaries for the top-level help, by heading. */
 const SUMMARIES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'Run a broker:': {
     start: 'Start a broker or cluster (default command)',
+    init: 'Write a samsa.config.yaml for this project',
     status: 'List background brokers',
     logs: 'Print the log of a background broker',
     stop: 'Stop a background broker',
@@ -128,7 +131,7 @@ export async function parseCommandLine(args: readonly string[]): Promise<Invocat
 }
 
 /** Parses the default command. The word `start` is optional, and options may precede it. */
-function parseStart(args: readonly string[]): Invocation {
+async function parseStart(args: readonly string[]): Promise<Invocation> {
   const { options, operands, incomplete } = splitArguments(START, args)
   const isExplicit = operands[0] === 'start'
   const files = isExplicit ? operands.slice(1) : operands
@@ -143,7 +146,7 @@ function parseStart(args: readonly string[]): Invocation {
       : `unknown command '${word}'${suggestion(word, COMMAND_NAMES)}`
     throw new UsageError(reason, '')
   }
-  return { kind: 'start', args: toStartArguments(result.parsed) }
+  return { kind: 'start', args: await resolveStartArguments(result.parsed, process.env) }
 }
 
 function topLevelHelp(): readonly string[] {

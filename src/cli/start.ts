@@ -16,6 +16,7 @@ import type { BrokerOptions } from '../harness/api/running-broker.js'
 import type { ClusterOptions } from '../harness/cluster/running-cluster.js'
 import type { CliNodeOptions } from '../harness/nodes/broker-parts.js'
 import { isStrict } from '../harness/options/profiles.js'
+import type { ProjectOptions } from '../harness/project/project.js'
 import type { BrokerSecurity } from '../harness/security/broker-security.js'
 import { DEFAULT_MEMORY_BYTES, entriesOf, type NodeConfiguration } from '../node/node-properties.js'
 import { isSecured, resolveControlToken, type StartArguments } from './arguments.js'
@@ -39,6 +40,7 @@ import {
 import { checkVolumes } from './image/volumes.js'
 import { createLogger, NODE_VARIABLE } from './log.js'
 import { type NodeListeners, startPlainBroker, startPlainController } from './plain-node.js'
+import { KEYS_WITHOUT_FLAGS } from './project/start-arguments.js'
 import type { SecuredStartOptions } from './security/start-secured.js'
 import { exitProcess, Signals } from './signals.js'
 import { ignoreClosedOutput, isStderrTerminal, isStdoutTerminal, print } from './terminal.js'
@@ -84,7 +86,8 @@ export async function start(given: StartArguments, onStarted: () => void): Promi
   signals.isReady = true
   onStarted()
   const place = isStdoutTerminal() ? 'foreground' : undefined
-  for (const line of welcome(started, process.env, place)) print(line)
+  const { projectNote } = args
+  for (const line of welcome({ ...started, projectNote }, process.env, place)) print(line)
   if (args.container) for (const line of startedLines(started.nodeId)) print(line)
   // Do not record consoles of ephemeral ports: they are not looked up, and killed brokers would accumulate.
   const isDiscoverable = args.port !== 0 || background !== undefined
@@ -145,7 +148,9 @@ async function startNode(
   onFailure: (error?: Error) => void,
 ): Promise<StartResult> {
   const files = new NodeDisk()
-  const disk = args.memory ? new MemoryStore(DEFAULT_MEMORY_BYTES) : files
+  const disk = args.memory
+    ? new MemoryStore(args.project?.memoryBytes ?? DEFAULT_MEMORY_BYTES)
+    : files
   const configuration = buildConfiguration(args, disk, files, process.env)
   const directories = args.memory ? undefined : configuration.directories
   if (args.container && directories) reportVolumes(configuration, directories, logger)
@@ -265,7 +270,8 @@ async function startBrokers(
     profile: args.profile,
     clock: args.clock,
     ...(args.asVersion === undefined ? {} : { asVersion: args.asVersion }),
-    config: Object.fromEntries(args.settings),
+    ...optionsWithoutFlags(args),
+    config: { ...args.project?.config, ...Object.fromEntries(args.settings) },
     seed: args.seeds,
     logger,
     ...(memory ? {} : { directory: dataDir }),
@@ -310,6 +316,7 @@ async function startTestBroker(
     clock,
     logger,
     onFailure,
+    ...optionsWithoutFlags(args),
     seed: args.seeds,
     ...(asVersion === undefined ? {} : { asVersion }),
     ...httpOptions(args),
@@ -328,6 +335,12 @@ async function startTestBroker(
   }
   return { endpoints, controlUrl, consoleUrl, schemaRegistry, close }
 }
+
+/** Returns the options that only a project file can set. */
+const optionsWithoutFlags = ({ project = {} }: StartArguments): ProjectOptions =>
+  Object.fromEntries(
+    KEYS_WITHOUT_FLAGS.flatMap((key) => (key in project ? [[key, project[key]]] : [])),
+  )
 
 const httpOptions = ({
   controlPort,
@@ -357,6 +370,7 @@ function interceptsClients({ profile, asVersion }: StartArguments): boolean {
 
 /** Tests whether all test features are disabled. */
 function isPlain(args: StartArguments): boolean {
-  const { controlPort, clock, faults } = args
+  const { controlPort, clock, faults, project } = args
+  if (project?.acls !== undefined || project?.journal !== undefined) return false
   return controlPort === undefined && clock === 'system' && faults.length === 0
 }

@@ -20,6 +20,8 @@ export interface Started {
   readonly logins?: readonly LoginFiles[] | undefined
   /** Path of the security settings for joining nodes. */
   readonly joinFile?: string | undefined
+  /** States whether the project file is used. */
+  readonly projectNote?: string | undefined
 }
 
 /** A started node or cluster. */
@@ -55,6 +57,7 @@ export function welcome(
   }
   if (joinFile !== undefined)
     lines.push(`joining nodes need the settings in ${displayPath(joinFile)}`)
+  if (started.projectNote !== undefined) lines.push(started.projectNote)
   if (mode === undefined) return lines
   // When run through npm, samsa may not be on the PATH.
   const samsa = environment.npm_command === undefined ? 'samsa' : 'npx samsa'

@@ -92,7 +92,7 @@ export const nullable = <T>(schema: Schema<T>): Schema<T | null> => ({
   anyOf: [schema, { type: 'null' }],
 })
 
-/** Accepts values of either schema. If neither matches, the error of the first is reported. */
+/** Accepts values of either schema. An error is that of the schema with the value's type, or of the first. */
 export const either = <A, B>(
   first: Schema<A>,
   second: Schema<B>,
@@ -132,17 +132,24 @@ export function validate<T>(schema: Schema<T>, value: unknown, at: string): T {
   return value as T
 }
 
+/** Returns the error for a field that the object `at` must not have. */
+export type UnknownField = (at: string, name: string, known: readonly string[]) => string
+
+const listKnownFields: UnknownField = (at, name, known) =>
+  `${at} has an unknown field ${name}; expected one of ${known.join(', ')}`
+
 /** Returns the first validation error, or undefined if the value is valid. */
 export function validationError(
   schema: JsonSchema,
   value: unknown,
   at: string,
+  unknownField = listKnownFields,
 ): string | undefined {
   const { anyOf, type, minimum = -Infinity, maximum = Infinity } = schema
   if (anyOf !== undefined) {
-    const errors = anyOf.map((each) => validationError(each, value, at))
+    const errors = anyOf.map((each) => validationError(each, value, at, unknownField))
     if (errors.includes(undefined)) return undefined
-    return errors.find((each) => each !== `${at} must be null`)
+    return errors[anyOf.findIndex((each) => acceptsType(each, value))] ?? errors[0]
   }
   if (type !== undefined && !isOfType(type, value)) return `${at} must be ${typeName(type)}`
   if (schema.enum !== undefined && !schema.enum.includes(value)) {
@@ -154,21 +161,32 @@ export function validationError(
   if (typeof value === 'number' && (value < minimum || value > maximum)) {
     return `${at} must be ${rangeText(minimum, maximum)}`
   }
-  if (Array.isArray(value)) return arrayError(schema, value, at)
-  if (typeof value === 'object' && value !== null) return objectError(schema, value, at)
+  if (Array.isArray(value)) return arrayError(schema, value, at, unknownField)
+  if (typeof value === 'object' && value !== null)
+    return objectError(schema, value, at, unknownField)
   return undefined
 }
 
-function arrayError({ items }: JsonSchema, value: readonly unknown[], at: string) {
+function arrayError(
+  { items }: JsonSchema,
+  value: readonly unknown[],
+  at: string,
+  unknownField: UnknownField,
+) {
   if (items === undefined) return undefined
   for (const [i, each] of value.entries()) {
-    const error = validationError(items, each, `${at}[${i}]`)
+    const error = validationError(items, each, `${at}[${i}]`, unknownField)
     if (error !== undefined) return error
   }
   return undefined
 }
 
-function objectError(schema: JsonSchema, value: object, at: string): string | undefined {
+function objectError(
+  schema: JsonSchema,
+  value: object,
+  at: string,
+  unknownField: UnknownField,
+): string | undefined {
   const { properties = {}, required = [], additionalProperties = true } = schema
   const missing = required.find((name) => !Object.hasOwn(value, name))
   if (missing !== undefined) return `${at} requires ${missing}`
@@ -178,16 +196,21 @@ function objectError(schema: JsonSchema, value: object, at: string): string | un
     if (known === undefined) {
       if (additionalProperties === true) continue
       if (additionalProperties === false) {
-        return `${at} has an unknown field ${name}; expected one of ${Object.keys(properties).join(', ')}`
+        return unknownField(at, name, Object.keys(properties))
       }
-      const error = validationError(additionalProperties, each, `${at}.${name}`)
+      const error = validationError(additionalProperties, each, `${at}.${name}`, unknownField)
       if (error !== undefined) return error
       continue
     }
-    const error = validationError(known, each, `${at}.${name}`)
+    const error = validationError(known, each, `${at}.${name}`, unknownField)
     if (error !== undefined) return error
   }
   return undefined
+}
+
+function acceptsType({ anyOf, type }: JsonSchema, value: unknown): boolean {
+  if (anyOf !== undefined) return anyOf.some((each) => acceptsType(each, value))
+  return type === undefined || isOfType(type, value)
 }
 
 function isOfType(type: string, value: unknown): boolean {

@@ -5,6 +5,8 @@ import type { BrokerOptions, RunningBroker } from '../harness/api/running-broker
 import { TestBroker } from '../harness/api/test-broker.js'
 import type { ClusterOptions, RunningCluster } from '../harness/cluster/running-cluster.js'
 import { TestCluster } from '../harness/cluster/test-cluster.js'
+import { checkClusterOptions, checkOptions } from '../harness/options/check-options.js'
+import { withProject } from './project-options.js'
 
 /**
  * Starts a broker in this process, listening on 127.0.0.1 and ::1. Resolves when clients can connect.
@@ -17,7 +19,10 @@ import { TestCluster } from '../harness/cluster/test-cluster.js'
  * @throws Error if a port is in use, an option is invalid, or the directory belongs to another broker
  */
 export async function startBroker(options: BrokerOptions = {}): Promise<RunningBroker> {
-  return startInProcess(() => TestBroker.start(options, loadConsole))
+  checkOptions(options)
+  return startInProcess(async () =>
+    TestBroker.start(await withProject(options, 'broker'), loadConsole),
+  )
 }
 
 /**
@@ -31,7 +36,10 @@ export async function startBroker(options: BrokerOptions = {}): Promise<RunningB
  * @throws Error in the same cases as {@link startBroker}
  */
 export async function startCluster(options: ClusterOptions = {}): Promise<RunningCluster> {
-  return startInProcess(() => TestCluster.start(options, loadConsole))
+  checkClusterOptions(options)
+  return startInProcess(async () =>
+    TestCluster.start(await withProject(options, 'cluster'), loadConsole),
+  )
 }
 
 async function startInProcess<T extends TestBroker | TestCluster>(

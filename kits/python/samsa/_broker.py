@@ -25,6 +25,11 @@ __tracebackhide__ = True
 
 STOP_TIMEOUT_SECONDS = 10
 TOKEN_VARIABLE = "SAMSA_CONTROL_TOKEN"
+# Lines of the startup message, in order.
+REGISTRY_LINE = re.compile(r"schema registry is at (\S+)")
+CONTROL_LINE = re.compile(r"control API is at (\S+)")
+LOGIN_LINE = re.compile(r"logs? in with (.*)")
+PROJECT_LINE = re.compile(r"^its project file is ")
 # The most records per partition that the control API returns in one response.
 PAGE_RECORDS = 10_000
 ALL_RECORDS = 2**31 - 1
@@ -70,14 +75,15 @@ class Samsa:
         *options: str,
         seed: Union[Seed, Sequence[Seed], None] = None,
         config: Optional[Mapping[str, Any]] = None,
-        clock: str = "system",
+        clock: Optional[str] = None,
         as_version: Optional[str] = None,
         tls: bool = False,
         users: Optional[Mapping[str, str]] = None,
         iam_users: Optional[Mapping[str, str]] = None,
         schema_registry: bool = False,
         control_token: Optional[str] = None,
-        profile: str = "test",
+        profile: Optional[str] = None,
+        project: Union[str, "os.PathLike[str]", None] = None,
     ):
         """Starts a broker.
 
@@ -92,10 +98,18 @@ class Samsa:
         :param schema_registry: also start a schema registry, at :attr:`schema_registry_url`
         :param control_token: token that the control API requires (default: ``SAMSA_CONTROL_TOKEN``)
         :param profile: ``"fast"`` shortens consumers' waits, ``"strict"`` adds Kafka's transient errors,
-            and ``"kafka"`` uses its default settings
+            ``"ci"`` does both, and ``"kafka"`` uses its default settings (default: ``SAMSA_PROFILE``, the
+            project's profile, or ``"test"``)
+        :param project: the path of a project file, such as ``samsa.config.yaml``; its ports and directory are not used
         """
-        arguments = ["--memory", "--port", "0", "--control-port", "0", "--profile", profile]
-        arguments += ["--exit-with-parent", "--log-level", "warn", "--clock", clock, *options]
+        arguments = ["--memory", "--port", "0", "--control-port", "0", "--exit-with-parent", "--log-level", "warn"]
+        flags = {str(option).partition("=")[0] for option in options}
+        has_project = (project is not None or "--project" in flags) and "--no-project" not in flags
+        if profile is None and not has_project:
+            profile = os.environ.get("SAMSA_PROFILE") or "test"
+        for name, value in _given(profile=profile, clock=clock, project=project).items():
+            arguments += [f"--{name}", os.fspath(value)]
+        arguments += options
         for key, value in (config or {}).items():
             arguments += ["--set", f"{key}={value}"]
         if as_version is not None:
@@ -121,16 +135,14 @@ class Samsa:
             [_command(), "start", *arguments], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, env=environment
         )
         try:
-            #: None without ``schema_registry``.
-            self.schema_registry_url: Optional[str] = None
-            if schema_registry:
-                self.schema_registry_url = self._read(r"schema registry is at (\S+)")
-            self.control_url = self._read(r"control API is at (\S+)")
-            #: Path of the CA certificate that clients must trust; None without ``tls``.
+            output = self._read_until(PROJECT_LINE if has_project else LOGIN_LINE if tls else CONTROL_LINE)
+            #: None without a schema registry.
+            self.schema_registry_url: Optional[str] = next(iter(REGISTRY_LINE.findall(output)), None)
+            self.control_url = CONTROL_LINE.findall(output)[0]
+            #: Path of the CA certificate that clients must trust; None without TLS.
             self.ca_file: Optional[str] = None
-            if tls:
-                properties = self._read(r"in with (.*)$")
-                self.ca_file = os.path.join(os.path.dirname(os.path.abspath(properties)), "ca.pem")
+            for properties in LOGIN_LINE.findall(output):
+                self._add_login(Path(properties).absolute())
             #: The ``host:port`` that clients connect to.
             self.bootstrap_servers: str = self.call("GET", "/health")["bootstrapServers"]
             if seed is not None:
@@ -140,10 +152,21 @@ class Samsa:
             self.close()
             raise
 
-    def _read(self, pattern: str) -> str:
+    def _add_login(self, properties: Path) -> None:
+        """Reads one user's librdkafka settings, which the broker writes beside the properties file."""
+        path = properties.with_name(properties.stem.replace("client", "kcat", 1) + ".conf")
+        settings = dict(line.split("=", 1) for line in path.read_text("utf-8").split("\n") if "=" in line)
+        if "ssl.ca.location" in settings:
+            self.ca_file = str(properties.with_name("ca.pem"))
+        if "sasl.username" in settings and "sasl.password" in settings:
+            self._users.setdefault(settings["sasl.username"], settings["sasl.password"])
+
+    def _read_until(self, last_line: "re.Pattern[str]") -> str:
+        output = ""
         for line in self._process.stdout:
-            if match := re.search(pattern, line):
-                return match[1]
+            output += line
+            if last_line.search(line):
+                return output
         raise SamsaError(f"samsa exited with code {self._process.wait()} during startup; see stderr for the cause")
 
     def isolated(self) -> "Samsa":

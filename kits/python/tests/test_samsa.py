@@ -208,3 +208,19 @@ def test_options_apply_across_pages(samsa):
 def test_selects_a_profile():
     with Samsa(profile="strict") as broker:
         assert broker.call("GET", "/health")["profile"] == "strict"
+
+
+def test_uses_a_project_file_only_on_request(tmp_path, monkeypatch):
+    project = tmp_path / "samsa.config.yaml"
+    project.write_text(
+        "{ profile: ci, tls: true, users: { ada: secret }, schemaRegistry: true, seed: { topics: { own: { records: [{ value: a }] } } } }"
+    )
+    monkeypatch.chdir(tmp_path)
+    with Samsa(project=project) as host, host.isolated() as broker:
+        assert broker.call("GET", "/health")["profile"] == "ci"
+        assert values(broker.records("own")) == ["a"]
+        assert host.schema_registry_url
+        config = broker.client_config()
+        assert (config["security.protocol"], config["sasl.password"]) == ("sasl_ssl", "secret")
+    with Samsa() as broker:
+        assert broker.call("GET", "/topics") == {"topics": []}

@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -19,6 +21,7 @@ import org.apache.kafka.common.errors.TopicExistsException;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
@@ -51,6 +54,21 @@ class EmbeddedSamsaTest {
           .hasCauseInstanceOf(TopicExistsException.class);
       assertThatThrownBy(() -> broker.addTopics(new NewTopic("b", 1, (short) 3))).hasMessageContaining("replication");
     } finally {
+      broker.destroy();
+    }
+  }
+
+  @Test
+  void aSystemPropertySelectsTheProjectFile(@TempDir Path directory) throws IOException {
+    Path file = Files.writeString(directory.resolve("p.yaml"), "seed: { topics: { a: { records: [{ value: x }] } } }");
+    EmbeddedKafkaBroker broker = new EmbeddedKafkaKraftBroker(1, 1, "a", "b");
+    System.setProperty("samsa.embedded.project", file.toString());
+    try {
+      broker.afterPropertiesSet();
+      assertThat(EmbeddedSamsa.of(broker).records("a")).hasSize(1);
+      assertThat(EmbeddedSamsa.of(broker).records("b")).isEmpty();
+    } finally {
+      System.clearProperty("samsa.embedded.project");
       broker.destroy();
     }
   }

@@ -3,6 +3,7 @@ import { parseAddress } from '../../env/net/address-text.js'
 import { isAlive } from '../../env/process/processes.js'
 import { pause, systemClock } from '../../env/time/clock.js'
 import { BackgroundBroker } from '../background/background-broker.js'
+import { projectPort } from '../project/discovery.js'
 import { removeStaleLogin } from '../security/login-discovery.js'
 import { UsageError } from '../usage.js'
 import type { CommandContext, CommandForm } from './command.js'
@@ -81,7 +82,7 @@ export const backgroundCommands: readonly CommandForm[] = [
 ]
 
 /**
- * Prefers a running broker to those that have exited.
+ * Prefers a running broker to those that have exited, and then the broker of this directory's project.
  *
  * @throws UsageError if several brokers match
  */
@@ -98,6 +99,9 @@ async function selectBroker({
   const running: BackgroundBroker[] = []
   for (const each of matching) if (await each.isRunning()) running.push(each)
   if (running.length === 1) return running[0]!
+  const ownPort = running.length > 1 && port === undefined ? await projectPort() : undefined
+  const own = running.filter((each) => parseAddress(addressesOf(each)[0]!).port === ownPort)
+  if (own.length === 1) return own[0]!
   const known = all.map((each) => addressesOf(each)[0]).join(', ')
   if (all.length === 0) throw new Error('no broker is running in the background')
   if (matching.length === 0)

@@ -6,6 +6,7 @@ import type { NetworkAddress } from '../../env/net/network.js'
 import { parseProperties } from '../../protocol/java/properties.js'
 import { DEFAULT_ADDRESS, DEFAULT_HOST, DEFAULT_PORT } from '../default-address.js'
 import type { Environment } from '../environment.js'
+import { projectPort } from '../project/discovery.js'
 import { UsageError } from '../usage.js'
 
 const BOOTSTRAP_VARIABLE = 'SAMSA_BOOTSTRAP'
@@ -18,16 +19,22 @@ const FILE = 'samsa/brokers.properties'
 export const ALIAS_FILE = `~/.config/${FILE}`
 
 /**
- * Resolves the comma-separated bootstrap addresses from the command line, the environment or the alias file.
+ * Resolves the comma-separated bootstrap addresses from the command line, the environment, the project file
+ * or the alias file.
  *
  * @param given addresses or an alias
- * @throws Error if the alias file is unreadable
+ * @throws Error if the alias file or the project file is invalid
  */
-export function resolveBootstrap(given: string | undefined, environment: Environment): string {
+export async function resolveBootstrap(
+  given: string | undefined,
+  environment: Environment,
+): Promise<string> {
   const text = given ?? environment[BOOTSTRAP_VARIABLE]
   const aliases = readAliases(environment)
-  if (text === undefined || text === '') return aliases.get(DEFAULT_ALIAS) ?? DEFAULT_ADDRESS
-  return aliases.get(text) ?? text
+  if (text) return aliases.get(text) ?? text
+  const port = await projectPort()
+  if (port !== undefined) return `${DEFAULT_HOST}:${port}`
+  return aliases.get(DEFAULT_ALIAS) ?? DEFAULT_ADDRESS
 }
 
 /** @throws UsageError for an invalid address */

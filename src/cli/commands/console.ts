@@ -41,7 +41,7 @@ async function locateConsole({ value, environment }: CommandContext): Promise<st
     if (await isReachable(url)) return withConsoleToken(url, environment)
     throw new Error(`no console is reachable at ${url}`)
   }
-  const text = resolveBootstrap(bootstrap, environment)
+  const text = await resolveBootstrap(bootstrap, environment)
   for (const address of bootstrapAddresses(text)) {
     const url = findConsoleUrl(address, environment)
     if (url !== undefined && (await isReachable(url))) return url

@@ -12,6 +12,7 @@ import { exploreCommands } from './explore.js'
 import { faultCommands } from './faults.js'
 import { formatCommands } from './format.js'
 import { groupCommands } from './groups.js'
+import { initCommand } from './init.js'
 import { journalCommands } from './journal.js'
 import { labCommands } from './lab.js'
 import { playgroundCommands } from './playground.js'
@@ -68,7 +69,7 @@ const KAFKA_OPTIONS: Options = {
   bootstrap: {
     value: 'HOST:PORT',
     aliases: ['bootstrap-server'],
-    help: `Bootstrap servers, or an alias from ${ALIAS_FILE} (default: SAMSA_BOOTSTRAP or ${DEFAULT_ADDRESS})`,
+    help: `Bootstrap servers, or an alias from ${ALIAS_FILE} (default: SAMSA_BOOTSTRAP, the project file's port or ${DEFAULT_ADDRESS})`,
   },
   'command-config': {
     value: 'FILE',
@@ -85,6 +86,7 @@ export function clientCommand(name: string): CommandDefinition<CommandForm> {
   const kafka = select(KAFKA_COMMANDS)
   if (kafka.length > 0) return { name, forms: kafka, common: KAFKA_OPTIONS }
   const local = select([
+    initCommand,
     ...backgroundCommands,
     ...consoleCommands,
     ...exploreCommands,

@@ -8,6 +8,7 @@ import {
 import { REGISTRY_ERRORS, RegistryError } from '../../schema-registry/registry-error.js'
 import { plural } from '../../util/format.js'
 import { indentJson } from '../../util/json.js'
+import { mapInBatches } from '../../util/map-in-batches.js'
 import type { Options } from '../parser.js'
 import { escapeJson } from '../terminal.js'
 import { UsageError, withUsageErrors } from '../usage.js'
@@ -18,7 +19,6 @@ import { cell, table } from './table.js'
 
 type Schemas = SchemaStore['schemas']
 
-const MAX_CONCURRENT_LOOKUPS = 16
 const ALREADY_DELETED: readonly number[] = [
   REGISTRY_ERRORS.SUBJECT_SOFT_DELETED[1],
   REGISTRY_ERRORS.SCHEMA_VERSION_SOFT_DELETED[1],
@@ -202,12 +202,7 @@ async function lookUpAll<T>(
   items: readonly T[],
   lookUp: (item: T) => Promise<SubjectSchema>,
 ): Promise<readonly Summary[]> {
-  const found: Summary[] = []
-  for (let start = 0; start < items.length; start += MAX_CONCURRENT_LOOKUPS) {
-    const some = items.slice(start, start + MAX_CONCURRENT_LOOKUPS)
-    found.push(...(await Promise.all(some.map(lookUp))).map(summaryOf))
-  }
-  return found
+  return (await mapInBatches(items, lookUp)).map(summaryOf)
 }
 
 const versionTable = (versions: readonly Summary[]): readonly string[] =>

@@ -49,7 +49,7 @@ export const tapCommands: readonly CommandForm[] = [
       const { openTap } = await import('../tap/open-tap.js')
       const logger = createLogger('info', isStdoutTerminal() ? 'coloured' : 'json')
       const signals = new Signals(logger)
-      const upstream = resolveBootstrap(text, environment)
+      const upstream = await resolveBootstrap(text, environment)
       const tap = await openTap({
         upstream: bootstrapAddresses(upstream),
         properties: has('upstream-tls') ? withTls(properties) : properties,

@@ -47,7 +47,7 @@ export async function prepareCredentials(
   { files, directory, configuration }: CredentialOptions,
   nowMs: number,
 ): Promise<Credentials> {
-  const { tls, usersFile, iamUsers } = args
+  const { tls, usersFile, iamUsers, project } = args
   const readStored = (name: string): string | undefined =>
     directory && files.readFile(`${directory}/${name}`)?.toString()
   const generatedPasswords = new Map(parseProperties(readStored(PASSWORDS_FILE) ?? ''))
@@ -66,7 +66,8 @@ export async function prepareCredentials(
   }
   const hosts = await certificateHosts(args, configuration)
   const options = {
-    tls: tls && { hosts },
+    tls: tls && { ...(typeof project?.tls === 'object' && project.tls), hosts },
+    ...(project?.acls && { acls: project.acls }),
     ...(hasUsers(args) && { users }),
     ...(iamUsers.size > 0 && { iamUsers: Object.fromEntries(iamUsers) }),
   }

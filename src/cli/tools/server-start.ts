@@ -22,7 +22,7 @@ export function serverStartArguments([command, script, ...rest]: readonly string
     throw new UsageError(`usage: ${SERVER_START} [-daemon] FILE [--override KEY=VALUE]...`, 'tool')
   }
   return [
-    ...['start', '--config', file],
+    ...['start', '--no-project', '--config', file],
     ...options.map((each) => each.replace(/^--override(?==|$)/, '--set')),
     ...(rest.includes('-daemon') ? ['--background'] : []),
   ]

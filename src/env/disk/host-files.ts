@@ -1,4 +1,5 @@
 import fs from 'node:fs'
+import { dirname } from 'node:path'
 import { retryWhileInUse } from './sharing-retry.js'
 
 /**
@@ -38,6 +39,16 @@ export interface FileWriter {
 export async function createNamedFile(path: string): Promise<FileWriter> {
   const file = await fs.promises.open(path, 'w')
   return { write: (text) => file.writeFile(text), close: () => file.close() }
+}
+
+/**
+ * Creates a file and its directories.
+ *
+ * @throws NodeJS.ErrnoException, with the code EEXIST if the file exists
+ */
+export function writeNewFile(path: string, text: string): void {
+  fs.mkdirSync(dirname(path), { recursive: true })
+  fs.writeFileSync(path, text, { flag: 'wx' })
 }
 
 export const OWNER_ONLY = 0o600

@@ -1,4 +1,5 @@
 import { parseAddress } from '../../env/net/address-text.js'
+import { withoutPlacement } from '../options/placement.js'
 import type { BrokerOptions, RunningBrokers } from './running-broker.js'
 
 /** Maximum number of isolated brokers that run at the same time. */
@@ -6,10 +7,6 @@ export const MAX_ISOLATED_BROKERS = 256
 /** Number of recent ports that are not used again, so that a leaked client cannot reach a later test. */
 const MAX_RETIRED_PORTS = 2000
 const MAX_PORT_ATTEMPTS = 20
-
-/** Settings that tie a node to its addresses, its directories or its cluster. */
-const PLACEMENT =
-  /^((advertised\.)?listeners|listener\.security\.protocol\.map|(inter\.broker|controller)\.listener\.names?|early\.start\.listeners|(metadata\.|cordoned\.)?log\.dirs?|process\.roles|controller\.quorum\.(voters|bootstrap\.servers|auto\.join\.enable))$/
 
 /** An isolated broker cannot be started. */
 export class IsolationError extends Error {}
@@ -25,7 +22,7 @@ export function isolatedOptions<T extends BrokerOptions>(
     port: 0,
     controlPort: 0,
     schemaRegistry: Boolean(options.schemaRegistry),
-    config: Object.fromEntries([...settings].filter(([name]) => !PLACEMENT.test(name))),
+    config: withoutPlacement(settings),
   }
 }
 

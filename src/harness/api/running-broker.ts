@@ -56,11 +56,16 @@ export interface JournalOptions {
 /** Options of {@link startBroker}. All are optional. */
 export interface BrokerOptions extends SecurityOptions {
   /**
+   * The path of a project file, such as `samsa.config.yaml`. Its ports and its directory are not used. Other
+   * options override its keys, except that {@link config} and {@link seed} are added to its own.
+   */
+  readonly project?: string
+  /**
    * The defaults that {@link config} overrides. `test` (the default) removes delays that matter only in
    * production; `kafka` is Apache Kafka's single-node configuration; `strict` is `test` with Kafka's
    * transient errors, such as for a topic that is still being created; `fast` is `test` with short idle
    * fetches and heartbeat intervals, and its joins do not wait for disconnected members; `ci` is both
-   * `fast` and `strict`.
+   * `fast` and `strict`. The variable `SAMSA_PROFILE` changes the default.
    */
   readonly profile?: ProfileName
   /** Port for clients (default: a free port). */

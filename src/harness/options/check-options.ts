@@ -8,6 +8,7 @@ import { checkSecurity } from '../security/security-options.js'
 type Names<T> = Readonly<Record<keyof T, true>>
 
 const COMMON = {
+  project: true,
   profile: true,
   asVersion: true,
   port: true,
@@ -79,6 +80,11 @@ function check(options: BrokerOptions | ClusterOptions, subject: string, names: 
     throw new TypeError(`The options of ${subject} must be an object`)
   }
   checkNames(options, names)
+  if (typeof options.config === 'string') {
+    throw new TypeError(
+      'config must map setting names to values. For a samsa.config.yaml, use the option project',
+    )
+  }
   checkSecurity(options)
   if (options.controlToken !== undefined) {
     checkControlToken(options.controlToken, 'controlToken')

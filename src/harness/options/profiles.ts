@@ -62,3 +62,13 @@ export function profileProperties(profile: ProfileName): ReadonlyMap<string, str
   }
   return new Map(Object.entries(properties))
 }
+
+/** Returns the profile that `SAMSA_PROFILE` selects. @throws TypeError for an unknown one */
+export function profileIn({
+  SAMSA_PROFILE: text,
+}: Readonly<Record<string, string | undefined>>): ProfileName | undefined {
+  if (!text) return undefined
+  const profile = PROFILE_NAMES.find((name) => name === text.toLowerCase())
+  if (profile !== undefined) return profile
+  throw new TypeError(`SAMSA_PROFILE=${text}: expected one of ${PROFILE_NAMES.join(', ')}`)
+}

@@ -2,7 +2,7 @@ import { SUPPORTED_OPERATIONS } from '../../broker/authorized-operations.js'
 import { AclOperation, CLUSTER_NAME, ResourceType } from '../../security/authorizer.js'
 
 /** Operation names and their Kafka equivalents. A rule can use either. */
-const OPERATIONS = {
+export const OPERATIONS = {
   all: 'ALL',
   read: 'READ',
   write: 'WRITE',

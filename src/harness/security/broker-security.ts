@@ -11,6 +11,7 @@ import {
 import type { BrokerTls } from './certificate-faults.js'
 import { CertificateFaults } from './certificate-faults.js'
 import {
+  authorizerSettings,
   type ClientAccess,
   type ClientIdentity,
   type Login,
@@ -24,7 +25,6 @@ import { InMemoryUsers } from './users.js'
 
 /** Host names that local clients and clients in containers use. */
 const LOCAL_HOSTS = ['localhost', '127.0.0.1', '::1', 'host.docker.internal']
-const AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
 /** Maps `CN=alice` to `User:alice`. */
 const SHORT_NAMES = 'RULE:^CN=(.*)$/$1/,DEFAULT'
 
@@ -122,8 +122,7 @@ export class BrokerSecurity {
       settings.set('sasl.enabled.mechanisms', [...MECHANISMS, ...IAM_MECHANISMS].join(','))
       settings.set(IAM_USERS, formatIamUsers(this.#iamUsers))
     }
-    if (options.acls !== undefined) settings.set('authorizer.class.name', AUTHORIZER)
-    return settings
+    return new Map([...settings, ...authorizerSettings(options.acls !== undefined)])
   }
 
   /** @throws TypeError if the user is unknown or ambiguous */

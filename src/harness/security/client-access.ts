@@ -57,3 +57,9 @@ export const protocolOf = (hasTls: boolean, hasUsers: boolean): SecurityProtocol
   if (hasUsers) return hasTls ? 'SASL_SSL' : 'SASL_PLAINTEXT'
   return hasTls ? 'SSL' : 'PLAINTEXT'
 }
+
+const AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
+
+/** Returns the node settings that the option `acls` implies. */
+export const authorizerSettings = (hasAcls: boolean): [name: string, value: string][] =>
+  hasAcls ? [['authorizer.class.name', AUTHORIZER]] : []

@@ -1,7 +1,7 @@
 import { checkIamUser } from '../../security/sasl/iam/users.js'
 import { type AclBinding, type AclFilter, type AclRule, bindingsOf } from './acl-rule.js'
 
-const CLIENT_CERTIFICATES = ['none', 'requested', 'required'] as const
+export const CLIENT_CERTIFICATES = ['none', 'requested', 'required'] as const
 export type ClientCertificates = (typeof CLIENT_CERTIFICATES)[number]
 
 /** Encryption, authentication and authorization. Without these options, every client has full access. */

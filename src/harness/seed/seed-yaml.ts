@@ -51,7 +51,7 @@ export async function parseYaml(content: string): Promise<YamlSeed> {
 
 function describeProblem({ code, message, pos }: YAMLError, text: string): string {
   const { line } = positionAt(text, pos[0])
-  if (code === 'MULTIPLE_DOCS') return `line ${line}: a seed file must have only one YAML document`
+  if (code === 'MULTIPLE_DOCS') return `line ${line}: the file must have only one YAML document`
   const hasNoBreakSpace = text.split('\n')[line - 1]?.includes('\u00a0')
   const hint = hasNoBreakSpace
     ? '; the line has a no-break space (U+00A0), which is not a space in YAML'
@@ -201,7 +201,9 @@ const childPath = (path: Path, step: string | number): Path =>
 /** Tells whether a node is a record's whole key, value or header value, or a part of one. */
 function roleOf(path: Path): 'payload' | 'inside' | 'structure' {
   const start = path.findIndex((step, i) => step === 'records' && typeof path[i + 1] === 'number')
-  if (start < 0 || path[0] !== 'topics') return 'structure'
+  // In a project file, the path starts with `seed`, and with an index if that is a list.
+  const section = path.find((step) => step !== 'seed' && typeof step === 'string')
+  if (start < 0 || section !== 'topics') return 'structure'
   const [field, header] = path.slice(start + 2)
   const headerSteps = typeof header === 'number' ? 2 : 1
   if (field !== 'key' && field !== 'value' && field !== 'headers') return 'structure'

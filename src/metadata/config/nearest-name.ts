@@ -2,9 +2,13 @@
 const MAX_ERRORS = 0.2
 
 /** Returns the known name closest to a misspelled one, or undefined if none is similar. */
-export function nearestName(written: string, names: Iterable<string>): string | undefined {
+export function nearestName(
+  written: string,
+  names: Iterable<string>,
+  maxErrors = MAX_ERRORS,
+): string | undefined {
   let nearest: string | undefined
-  let fewest = Math.floor(written.length * MAX_ERRORS) + 1
+  let fewest = Math.floor(written.length * maxErrors) + 1
   for (const known of names) {
     if (Math.abs(known.length - written.length) >= fewest) continue
     const errors = editDistance(written, known)

@@ -12,6 +12,7 @@ write_files() {
   ln -s "$DIST" dist
   cp "$ROOT"/examples/explore-kafkajs/{service.js,check.js,seed.yaml} .
   echo 'staging=kafka1:9092,kafka2:9092' > ~/.config/samsa/brokers.properties
+  echo 'seed: shop.yaml' > shop.config.yaml
   echo 'alice=secret' > users.properties
   printf 'key,value\na,tea\n' > orders.csv
   echo '{"value": "tea"}' > orders.jsonl
@@ -162,6 +163,8 @@ prepare_brokers() {
     'samsa start'*node2.properties*CLUSTER_ID) mount -t tmpfs tmpfs /var/lib ;;
     'samsa start'*node2.properties) await_exit 2 ;;
     'samsa start'*) reset ;;
+    'samsa init --from'*) use registry_broker ;;
+    'samsa init'*) ;;
     'samsa format'*) reset; write_dynamic_configs ;;
     'samsa explore'*) reset; write_programs "$1" ;;
     'samsa decode'*samsa-data*) any_broker ;;

@@ -38,8 +38,16 @@ t.test('the action starts a broker that the next steps find', async (t) => {
   writeFileSync(join(bin, 'samsa'), `#!/bin/sh\nexec '${process.execPath}' '${MAIN}' "$@"\n`)
   chmodSync(join(bin, 'samsa'), 0o755)
   const seed = join(directory, 'seed.yaml')
-  writeFileSync(seed, 'topics: { orders: { partitions: 2 } }')
-  const given = { port: '0', 'control-port': '0', seed, arguments: '--control-token example-token' }
+  writeFileSync(seed, 'topics: { orders: }')
+  const project = join(directory, 'samsa.config.yaml')
+  writeFileSync(project, 'schemaRegistry: true\nconfig: { num.partitions: 2 }')
+  const given = {
+    port: '0',
+    'control-port': '0',
+    project,
+    seed,
+    arguments: '--control-token example-token',
+  }
   const [output, environment] = ['output', 'environment'].map((name) => join(directory, name))
   for (const file of [output!, environment!]) writeFileSync(file, '')
   const env = Object.entries(step.env ?? {}).map(([name, text]) => [
@@ -65,6 +73,7 @@ t.test('the action starts a broker that the next steps find', async (t) => {
   const found = assignments(output!)
   t.strictSame(Object.keys(found).sort(), Object.keys(outputs).sort())
   t.equal(found['control-url'], SAMSA_CONTROL_URL)
+  t.equal((await fetch(`${found['schema-registry-url']}/subjects`)).status, 200)
   const port = Number(found['bootstrap-servers']!.split(':').at(-1))
   const { topics } = await request(port, ApiKey.Metadata, 9, {
     topics: null,

@@ -141,7 +141,7 @@ test('invalid input is rejected with its place, and nothing is written', async (
     ['yaml', yaml('value: { limit: .inf }'), /line 4: JSON has no number .inf/],
     ['yaml', yaml('value: { zip: 01234 }'), /line 4: JSON has no number 01234/],
     ['yaml', yaml('value: { 1: a, "1": b }'), /line 4: duplicate key 1/],
-    ['yaml', 'topics:\n---\ngroups:', /line 2: a seed file must have only one YAML document/],
+    ['yaml', 'topics:\n---\ngroups:', /line 2: the file must have only one YAML document/],
     ['yaml', 'topics:\n  t:\u00a0{}\n  u: {}', /line 2.*no-break space/],
     ['jsonl', '{\n}', /the file is one JSON document.*"format":"documents"/],
     ['yaml', yaml('value: !secret x'), /!secret at line 4/],

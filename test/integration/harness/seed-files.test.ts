@@ -80,8 +80,8 @@ t.test('uploads join their chunks, and are bounded', async (t) => {
   uploads.append(abandoned, 'a', Buffer.alloc(8000))
   for (const chunk of ['x', 'y']) uploads.append(id, 'a', Buffer.from(chunk))
   t.equal(uploads.take(id).read('a', 1)?.toString(), 'xy')
-  t.throws(() => uploads.take(abandoned), { status: 404 })
-  t.throws(() => uploads.append(uploads.create(), 'a', Buffer.alloc(10_000)), { status: 413 })
+  t.throws(() => uploads.take(abandoned), /does not exist/)
+  t.throws(() => uploads.append(uploads.create(), 'a', Buffer.alloc(10_000)), /exceed the limit/)
 })
 
 /** Returns a function that stops the previous broker, edits files and starts one on the same data. */

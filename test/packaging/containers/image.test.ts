@@ -1,10 +1,12 @@
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
+import { parse } from 'yaml'
 import { assertMatch, containing } from '../../support/assert-match.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
 import { mustRun, runWithoutTap } from '../examples/package.js'
+import { checkProject, installedProject } from '../examples/project-file.js'
 import { Engine } from './engine.js'
 import { testSecuredImage } from './secured.js'
 import { testcontainers } from './testcontainers.js'
@@ -91,6 +93,26 @@ t.test('the console is reachable from outside the container with the token', asy
   t.equal((await fetch(`${url}/console/`)).status, 401)
   const { status, headers } = await fetch(`${url}${path}`, { redirect: 'manual' })
   assertMatch(t, [status, headers.get('set-cookie')], [/^[23]/, /./])
+})
+
+t.test("the example's Compose service has the content of its project file", async (t) => {
+  const folder = await installedProject(t)
+  chmodSync(folder, 0o755)
+  const {
+    image: _,
+    ports,
+    volumes,
+    ...others
+  } = parse(readFileSync(join(folder, 'compose.yaml'), 'utf8')).services.kafka
+  t.strictSame(others, {}, 'this test translates the whole service')
+  const id = await startContainer(
+    t,
+    ...ports.map((port: string) => `--publish=${port}`),
+    ...volumes.map((volume: string) => `--volume=${folder}/${volume}`),
+    IMAGE,
+  )
+  await waitUntilHealthy(id, 'samsa-health')
+  await checkProject(t, folder, 'running')
 })
 
 t.test('SAMSA_PROFILE and SAMSA_AS_VERSION select the profile and the release', async (t) => {

@@ -57,10 +57,12 @@ public final class Samsa
         AutoCloseable {
   private static final Pattern CONTROL_URL = Pattern.compile("control API is at (\\S+)");
   private static final String CONTROL_TOKEN = "--control-token";
-  private static final String REGISTRY = "--schema-registry";
   private static final Pattern REGISTRY_URL = Pattern.compile("schema registry is at (\\S+)");
   /** Matches the path of the client properties file, printed with {@code --tls} or {@code --user}. */
-  private static final Pattern LOGIN = Pattern.compile("in with (.*)$");
+  private static final Pattern LOGIN = Pattern.compile("logs? in with (.*)");
+  /** Matches the last line of a broker that has a project file. */
+  private static final Pattern PROJECT_LINE = Pattern.compile("^its project file is ");
+  private static final Pattern PROJECT = Pattern.compile("--project(=.*)?", Pattern.DOTALL);
   private static final Pattern SECURED = Pattern.compile("--(tls|users?|iam-user)(=.*)?", Pattern.DOTALL);
   private static final long STOP_TIMEOUT_SECONDS = 10;
   /** The most records per partition that the control API returns in one response. */
@@ -263,21 +265,25 @@ public final class Samsa
   public Samsa start() {
     if (isIsolated) return startIsolated();
     List<String> command = new ArrayList<>(List.of(Executable.find(), "start", "--memory"));
-    command.addAll(List.of("--port", "0", "--control-port", "0", "--profile", "test"));
+    command.addAll(List.of("--port", "0", "--control-port", "0"));
+    boolean hasProject = hasOption(PROJECT) && !options.contains("--no-project");
+    String profile = System.getenv().getOrDefault("SAMSA_PROFILE", "");
+    if (!hasProject) command.addAll(List.of("--profile", profile.isEmpty() ? "test" : profile));
     command.addAll(List.of("--log-level", "warn", "--exit-with-parent"));
     command.addAll(options);
     try {
       var builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
       builder.environment().put("SAMSA_STOP_ON_EOF", "1");
       process = builder.start();
-      BufferedReader output = process.inputReader();
-      boolean hasRegistry = options.stream().anyMatch(option -> option.startsWith(REGISTRY));
-      schemaRegistryUrl = hasRegistry ? read(output, REGISTRY_URL) : null;
-      url = read(output, CONTROL_URL);
+      Pattern lastLine = hasProject ? PROJECT_LINE : hasOption(SECURED) ? LOGIN : CONTROL_URL;
+      String message = readUntil(process.inputReader(), lastLine);
+      schemaRegistryUrl = find(message, REGISTRY_URL);
+      url = find(message, CONTROL_URL);
       login.clear();
-      if (options.stream().anyMatch(option -> SECURED.matcher(option).matches())) {
+      String loginFile = find(message, LOGIN);
+      if (loginFile != null) {
         var properties = new Properties();
-        try (var file = Files.newInputStream(Path.of(read(output, LOGIN)))) {
+        try (var file = Files.newInputStream(Path.of(loginFile))) {
           properties.load(file);
         }
         properties.forEach((name, value) -> login.put((String) name, value));
@@ -334,10 +340,21 @@ public final class Samsa
     return token;
   }
 
-  private static String read(BufferedReader output, Pattern pattern) throws IOException {
+  private boolean hasOption(Pattern pattern) {
+    return options.stream().anyMatch(pattern.asMatchPredicate());
+  }
+
+  /** Returns the pattern's first group, or null if there is no match. */
+  private static String find(String text, Pattern pattern) {
+    Matcher matcher = pattern.matcher(text);
+    return matcher.find() ? matcher.group(1) : null;
+  }
+
+  private static String readUntil(BufferedReader output, Pattern lastLine) throws IOException {
+    var text = new StringBuilder();
     for (String line; (line = output.readLine()) != null; ) {
-      Matcher matcher = pattern.matcher(line);
-      if (matcher.find()) return matcher.group(1);
+      text.append(line).append('\n');
+      if (lastLine.matcher(line).find()) return text.toString();
     }
     throw new SamsaException("samsa exited during startup; see stderr for the cause");
   }

@@ -107,7 +107,10 @@ public abstract class EmbeddedSamsa implements EmbeddedKafkaBroker {
     samsa = new Samsa(options).resetMode(Reset.KEEP_TOPICS).start();
     wasStarted = true;
     try {
-      throwFirst(create(withDefaults(topics.toArray(String[]::new))));
+      // The project file may have created some of the topics.
+      List<?> existing = (List<?>) samsa.call("GET", "/topics", null).get("topics");
+      List<?> names = existing.stream().map(topic -> ((Map<?, ?>) topic).get("name")).toList();
+      throwFirst(create(withDefaults(topics.stream().filter(name -> !names.contains(name)).toArray(String[]::new))));
       // A seed includes the existing topics, so the reset recreates them.
       if (RunningTest.resetMode() == Reset.ALL) samsa.seed("{}");
     } catch (RuntimeException e) {

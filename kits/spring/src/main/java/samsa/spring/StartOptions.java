@@ -9,7 +9,6 @@ import java.util.stream.Collectors;
 
 /** Translates the configuration of an embedded broker to options of {@code samsa start}. */
 final class StartOptions {
-  private static final String PROFILE = "samsa.embedded.profile";
   private static final String PROTOCOLS = "listener.security.protocol.map";
   /** Kafka's defaults. The test profile's timeouts can expire on a machine that is busy starting Spring. */
   private static final Map<String, String> CLUSTER_TIMEOUTS =
@@ -33,7 +32,11 @@ final class StartOptions {
     // Kafka 3.0 removed this setting, but many tests still repeat the port of their listener in it.
     if (settings.getOrDefault("listeners", "").endsWith(":" + settings.get("port"))) settings.remove("port");
 
-    List<String> options = new ArrayList<>(List.of("--profile", System.getProperty(PROFILE, "test")));
+    List<String> options = new ArrayList<>();
+    for (String name : List.of("profile", "project")) {
+      String value = System.getProperty("samsa.embedded." + name);
+      if (value != null) options.addAll(List.of("--" + name, value));
+    }
     if (ports.length == 1) {
       options.addAll(List.of("--port", "" + ports[0]));
       if (!settings.containsKey("broker.id")) settings.putIfAbsent("node.id", "0");

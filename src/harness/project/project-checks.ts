@@ -1,0 +1,126 @@
+// Finds the mistakes that the schema cannot express, and that a broker would report only after it has
+// formatted its directory. Each message starts with the path of the key.
+
+import {
+  authorizerConfigs,
+  brokerConfigs,
+  samsaConfigs,
+} from '../../metadata/config/broker-configs.js'
+import type { ConfigTable } from '../../metadata/config/config-def.js'
+import { nearestName } from '../../metadata/config/nearest-name.js'
+import { parseKey } from '../../metadata/config/parse.js'
+import { oldRelease } from '../../metadata/config/release-configs.js'
+import { schemaValidationConfigs } from '../../metadata/config/schema-validation.js'
+import { topicConfigs } from '../../metadata/config/topic-configs.js'
+import { nearestConfigName, unknownNames } from '../../metadata/config/unknown-names.js'
+import { requireTopicName } from '../../metadata/topic-name.js'
+import type { SchemaSource } from '../../schema-registry/format.js'
+import type { SchemaContent } from '../../schema-registry/model.js'
+import { releaseSettings } from '../faults/release-versions.js'
+import { checkClusterOptions } from '../options/check-options.js'
+import { configTexts } from '../options/config-texts.js'
+import { bindingsOf } from '../security/acl-rule.js'
+import { LATEST_VERSION, type SubjectSeeds, schemaContent } from '../seed/schema-seed.js'
+import type { Seed } from '../seed/seed.js'
+import type { ProjectOptions } from './project.js'
+
+const DIRECTORY_SETTING = /^(metadata\.)?log\.dirs?$/
+
+/** @throws TypeError */
+export function checkProjectOptions(options: ProjectOptions): void {
+  const { asVersion, users, acls = [], config = {} } = options
+  checkAt('asVersion', () => releaseSettings(asVersion))
+  if (users !== undefined) checkUsers(users)
+  for (const [i, rule] of acls.entries()) checkAt(`acls[${i}]`, () => bindingsOf(rule))
+  checkClusterOptions({ brokers: 1, ...options })
+  if (typeof options.consolePort === 'number' && options.controlPort !== undefined) {
+    throw new TypeError('consolePort cannot be used with controlPort, which serves the console')
+  }
+  const kafkaConfigs = oldRelease(asVersion)?.brokerConfigs ?? brokerConfigs
+  const table = { ...kafkaConfigs, ...authorizerConfigs, ...samsaConfigs }
+  for (const [name, value] of Object.entries(config)) {
+    checkAt(`config.${name}`, () => checkSetting(table, name, value))
+  }
+}
+
+function checkUsers(users: Readonly<Record<string, string>>): void {
+  if (Object.keys(users).length === 0) throw new TypeError('users must have at least one user')
+  for (const [name, password] of Object.entries(users)) {
+    if (/^[^:]+$/.test(name) && password !== '') continue
+    throw new TypeError(`users.${name} must have a name without a colon, and a password`)
+  }
+}
+
+function checkSetting(table: ConfigTable, name: string, value: string): void {
+  if (DIRECTORY_SETTING.test(name)) throw new TypeError('use the top-level key directory instead')
+  if (Object.hasOwn(table, name)) {
+    // A config provider resolves a variable later.
+    if (!value.includes('${')) parseKey(name, table[name]!, value)
+    return
+  }
+  // The broker warns about other names, which may belong to a plugin.
+  const meant = unknownNames([name]).length > 0 ? nearestConfigName(name) : undefined
+  if (meant !== undefined) throw new TypeError(`unknown broker setting; did you mean ${meant}?`)
+}
+
+/** @throws TypeError */
+export async function checkProjectSeed(seed: Seed, { asVersion }: ProjectOptions): Promise<void> {
+  const table = {
+    ...(oldRelease(asVersion)?.topicConfigs ?? topicConfigs),
+    ...schemaValidationConfigs,
+  }
+  for (const [topic, each] of Object.entries(seed.topics ?? {})) {
+    checkAt(`topics.${topic}`, () => requireTopicName(topic))
+    for (const [name, value] of configTexts(each?.configs ?? {})) {
+      checkAt(`topics.${topic}.configs.${name}`, () => checkTopicConfig(table, name, value))
+    }
+  }
+  if (seed.schemas !== undefined) await checkSchemas(seed.schemas)
+}
+
+function checkTopicConfig(table: ConfigTable, name: string, value: string): void {
+  if (!Object.hasOwn(table, name)) {
+    const meant = nearestName(name, Object.keys(table))
+    throw new TypeError(`unknown topic config${meant ? `; did you mean ${meant}?` : ''}`)
+  }
+  parseKey(name, table[name]!, value)
+}
+
+/** Parses each schema, unless it refers to a version that only the registry can identify. */
+async function checkSchemas(subjects: SubjectSeeds): Promise<void> {
+  const { formatJob } = await import('../../schema-registry/thread-jobs.js')
+  const latest = new Map<string, SchemaSource | undefined>()
+  for (const [subject, { versions = [] }] of Object.entries(subjects)) {
+    for (const [i, content] of versions.map(schemaContent).entries()) {
+      const source = sourceOf(content, latest)
+      latest.set(subject, source)
+      if (source === undefined) continue
+      const work = { kind: 'print', source } as const
+      const { invalid } = await formatJob.run({ type: content.schemaType, work })
+      if (invalid === undefined) continue
+      throw new TypeError(`schemas.${subject}.versions[${i}]: invalid schema: ${invalid}`)
+    }
+  }
+}
+
+function sourceOf(
+  { schema, references }: SchemaContent,
+  latest: ReadonlyMap<string, SchemaSource | undefined>,
+): SchemaSource | undefined {
+  const found = new Map<string, SchemaSource['references'][number]>()
+  for (const { name, subject, version } of references) {
+    const target = version === LATEST_VERSION ? latest.get(subject) : undefined
+    if (target === undefined) return undefined
+    for (const each of target.references) found.set(each.name, each)
+    found.set(name, { name, schema: target.schema })
+  }
+  return { schema, references: [...found.values()] }
+}
+
+function checkAt(key: string, check: () => unknown): void {
+  try {
+    check()
+  } catch (error) {
+    throw new TypeError(`${key}: ${(error as Error).message}`, { cause: error })
+  }
+}

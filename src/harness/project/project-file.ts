@@ -1,0 +1,120 @@
+// The loader of samsa.config.yaml, which every entry point uses.
+import { namedPathType } from '../../env/disk/host-files.js'
+import { type UnknownField, validationError } from '../../http/schema.js'
+import { nearestName } from '../../metadata/config/nearest-name.js'
+import { plainValue } from '../../record-io/exact-records.js'
+import { isObject, type Json, JsonNumber } from '../../util/json.js'
+import { textOf } from '../../util/text.js'
+import type { LoadedSeed } from '../seed/loaded-seed.js'
+import { checkSeed, type Seed } from '../seed/seed.js'
+import { MAX_MIB, readSeed, withFiles } from '../seed/seed-file.js'
+import { withLine } from '../seed/seed-lines.js'
+import { directoryOf, diskStorage, pathIn, requireFile } from '../seed/seed-storage.js'
+import { parseYaml } from '../seed/seed-yaml.js'
+import type { Project, ProjectOptions } from './project.js'
+import { checkProjectOptions, checkProjectSeed } from './project-checks.js'
+import { PROJECT_SCHEMA } from './project-schema.js'
+
+/** Keys are short, so a suggestion may differ in half of its characters. */
+const MAX_KEY_ERRORS = 0.5
+const SEED_SECTION = /^(topics|groups|shareGroups|schemas)\b/
+
+/** A project file whose seeds have not been read. */
+export interface ProjectDocument {
+  readonly options: ProjectOptions
+  readonly seed: Seed | string | (Seed | string)[]
+  readonly warnings: readonly string[]
+  /** Adds the file and the line to a message that starts with a key's path. */
+  readonly locate: (message: string) => string
+}
+
+/**
+ * Reads and validates a project file and all files that it names.
+ * @throws TypeError with the file and the line
+ */
+export async function loadProject(path: string): Promise<Project> {
+  const document = await readProject(path)
+  const { options, seed } = document
+  const seeds: LoadedSeed[] = []
+  for (const [i, each] of [seed].flat().entries()) {
+    const key = Array.isArray(seed) ? `seed[${i}]` : 'seed'
+    const loaded = await loadSeedAt(key, each, directoryOf(path), document)
+    await checkProjectSeed(loaded, options).catch((error) => {
+      throw located(error, loaded.locate!)
+    })
+    seeds.push(loaded)
+  }
+  return { path, options, seeds }
+}
+
+/** Reads and validates only the project file itself. @throws TypeError with the file and the line */
+export async function readProject(path: string): Promise<ProjectDocument> {
+  const content = requireFile(diskStorage, path, MAX_MIB.yaml)
+  let locate = (message: string): string => `${path}: ${message}`
+  try {
+    const { json, outline, warnings } = await parseYaml(textOf(content))
+    locate = (message) => `${path}: ${withLine(message, outline())}`
+    const { seed = [], directory, ...rest } = validated(json)
+    if (directory === '') throw new TypeError('directory must not be empty')
+    const resolved = directory && (pathIn(directoryOf(path), directory) || '.')
+    const options = { ...rest, ...(resolved !== undefined && { directory: resolved }) }
+    checkProjectOptions(options)
+    return { options, seed, warnings, locate }
+  } catch (error) {
+    throw located(error, locate)
+  }
+}
+
+const located = (error: unknown, locate: ProjectDocument['locate']): TypeError =>
+  new TypeError(locate((error as Error).message), { cause: error })
+
+function validated(json: Json): ProjectOptions & Partial<Pick<ProjectDocument, 'seed'>> {
+  if (!isObject(json)) throw new TypeError('expected keys with values, such as "profile: fast"')
+  const fields = plainValue(json) as Record<string, unknown>
+  const error = validationError(PROJECT_SCHEMA, fields, '', unknownKey)
+  // The path starts with a dot, because the root has no name.
+  if (error !== undefined) throw new TypeError(error.slice(1))
+  const [asVersion, config] = [json.get('asVersion'), json.get('config')]
+  if (asVersion) fields.asVersion = writtenText(asVersion)
+  if (isObject(config)) {
+    fields.config = Object.fromEntries(
+      [...config].map(([name, value]) => [name, writtenText(value)]),
+    )
+  }
+  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== null))
+}
+
+/** Keeps the digits of a number such as `4.0`. */
+const writtenText = (scalar: Json): string =>
+  scalar instanceof JsonNumber ? scalar.text : String(scalar)
+
+const unknownKey: UnknownField = (at, name, known) => {
+  const problem = `${at}.${name}: unknown key`
+  if (at === '' && SEED_SECTION.test(name)) return `${problem}; did you mean seed.${name}?`
+  const nearest = nearestName(name.toLowerCase(), known, MAX_KEY_ERRORS)
+  if (nearest !== undefined) return `${problem}; did you mean ${nearest}?`
+  return `${problem}; valid keys: ${known.join(', ')}`
+}
+
+/** @param key the seed's path in the document */
+async function loadSeedAt(
+  key: string,
+  seed: Seed | string,
+  directory: string,
+  { warnings, ...document }: ProjectDocument,
+): Promise<LoadedSeed> {
+  const locate = (message: string): string =>
+    document.locate(SEED_SECTION.test(message) ? `${key}.${message}` : message)
+  if (typeof seed === 'string') {
+    const path = pathIn(directory, seed)
+    if (namedPathType(path) !== undefined) return readSeed(path, diskStorage)
+    throw new TypeError(document.locate(`${key}: ${path}: no such file`))
+  }
+  let checked: Seed
+  try {
+    checked = checkSeed(seed)
+  } catch (error) {
+    throw located(error, locate)
+  }
+  return withFiles({ ...checked, warnings, locate }, directory, diskStorage)
+}

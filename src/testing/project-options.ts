@@ -1,0 +1,40 @@
+import type { BrokerOptions } from '../harness/api/running-broker.js'
+import { seedsOf } from '../harness/api/test-brokers.js'
+import { profileIn } from '../harness/options/profiles.js'
+import { loggerOf, withDefaultLogger } from '../harness/options/user-logger.js'
+import { forOneBroker, forTests } from '../harness/project/project.js'
+
+/**
+ * Completes a test's options from `SAMSA_PROFILE`, and then from its project file.
+ * @param given validated options
+ * @throws TypeError
+ */
+export async function withProject<T extends BrokerOptions>(
+  given: T,
+  kind: 'broker' | 'cluster',
+): Promise<T> {
+  const profile = given.profile ?? profileIn(process.env)
+  const options = { ...given, ...(profile !== undefined && { profile }) }
+  if (given.project === undefined) return options
+  if (typeof given.project !== 'string' || given.project === '') {
+    throw new TypeError("project must be the path of a file, such as 'samsa.config.yaml'")
+  }
+  const { loadProject } = await import('../harness/project/project-file.js')
+  const logger = loggerOf(withDefaultLogger(given).logger)
+  const warn = (message: string): void =>
+    logger.warn(
+      { usage: true },
+      `${message}, because startBroker runs one broker. Use startCluster`,
+    )
+  const whole = forTests(await loadProject(given.project))
+  const project = kind === 'broker' ? forOneBroker(whole, warn) : whole
+  const defaults = Object.entries(project.options).filter(
+    ([name]) => options[name as keyof T] === undefined,
+  )
+  return {
+    ...options,
+    ...Object.fromEntries(defaults),
+    config: { ...project.options.config, ...given.config },
+    seed: [...project.seeds, ...seedsOf(given)],
+  }
+}

@@ -1,0 +1,118 @@
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { Ajv } from 'ajv'
+import t, { type Test } from 'tap'
+import { parse } from 'yaml'
+import { loadProject } from '../../../src/harness/project/project-file.js'
+import { PROJECT_SCHEMA } from '../../../src/harness/project/project-schema.js'
+import { startBroker, startCluster } from '../../../src/index.js'
+import { assertMatch, containing } from '../../support/assert-match.js'
+import { directoryWith, type Files } from '../../support/files.js'
+import { warningLog } from '../../support/warning-log.js'
+
+const projectWith = (t: Test, text: string | Buffer, files: Files = {}): string =>
+  join(directoryWith(t, { ...files, 'samsa.config.yaml': text }), 'samsa.config.yaml')
+
+t.test("a test gets the file's content, but neither its ports nor its directory", async (t) => {
+  await using other = await startBroker()
+  const taken = other.bootstrapServers.split(':')[1]
+  const text = `
+    port: ${taken}
+    controlPort: ${taken}
+    schemaRegistry: { port: ${taken} }
+    directory: data
+    config: { num.partitions: 3, listeners: 'PLAINTEXT://localhost:${taken}' }
+    seed: [seeds/a.yaml, { topics: { b: { records: [{ key: 007, value: 1.50 }] } } }]`
+  const files = { 'seeds/a.yaml': 'topics: { a: { file: a.csv } }', 'seeds/a.csv': 'value\nx' }
+  const project = projectWith(t, text, files)
+  const config = { 'log.retention.hours': '1' }
+  await using broker = await startBroker({ project, config, seed: { topics: { c: {} } } })
+  await broker.reset()
+  assertMatch(t, await broker.topic('a').records(), [{ value: 'x' }])
+  assertMatch(t, await broker.topic('b').records(), [{ key: '007', value: '1.50' }])
+  t.equal((await broker.topic('c').partitions()).length, 3)
+  t.ok(broker.schemaRegistry)
+  t.strictSame(readdirSync(join(project, '..')), ['samsa.config.yaml', 'seeds'])
+})
+
+t.test('an option overrides SAMSA_PROFILE, which overrides the file', async (t) => {
+  const project = projectWith(t, 'profile: fast')
+  const health = async (options: object) => {
+    await using broker = await startBroker({ project, controlPort: 0, ...options })
+    return await (await fetch(`${broker.controlUrl}/health`)).json()
+  }
+  t.match(await health({ profile: undefined }), { profile: 'fast' })
+  process.env.SAMSA_PROFILE = 'ci'
+  t.teardown(() => delete process.env.SAMSA_PROFILE)
+  t.match(await health({}), { profile: 'ci' })
+  t.match(await health({ profile: 'test' }), { profile: 'test' })
+})
+
+t.test('startCluster uses the keys of a cluster, and startBroker reports them', async (t) => {
+  const project = projectWith(t, 'brokers: 2')
+  const { logger, warnings } = warningLog()
+  await using cluster = await startCluster({ project })
+  t.equal(cluster.brokers.length, 2)
+  await (await startBroker({ project, logger })).close()
+  assertMatch(t, warnings, [/ignored brokers.*Use startCluster/])
+})
+
+t.test('a mistake is reported with its file, its line and the nearest key', async (t) => {
+  for (const [text, message] of [
+    ['prot: 1', 'prot: unknown key; did you mean port?'],
+    ['schema-registry: true', 'schema-registry: unknown key; did you mean schemaRegistry?'],
+    ['topics: {}', 'topics: unknown key; did you mean seed.topics?'],
+    ['port: 70000', 'port must be between 0 and 65535'],
+    ['tls:\n  host: a', 'tls.host: unknown key; did you mean hosts?'],
+    ['users:\n  a: 123', 'users.a must be a string'],
+    ['acls:\n  - { user: a }', 'acls[0]: '],
+    ['asVersion: 9.9', 'asVersion: '],
+    [
+      'config:\n  num.partition: 1',
+      'config.num.partition: unknown broker setting; did you mean num.partitions?',
+    ],
+    ['config:\n  num.partitions: x', 'config.num.partitions: Invalid value x'],
+    ['config:\n  log.dirs: x', 'config.log.dirs: use the top-level key directory'],
+    ['seed:\n  - none.yaml', 'seed[0]: '],
+    [
+      'seed:\n  topics:\n    a.b:\n      partition: 1',
+      'seed.topics.a.b.partition: unknown key; did you mean partitions?',
+    ],
+    ['seed:\n  topics:\n    a b:', 'seed.topics.a b: '],
+    ['seed:\n  topics:\n    a: { file: none.csv }', 'seed.topics.a.file: '],
+    [
+      'seed:\n  topics:\n    a: { configs: { retension.ms: 1 } }',
+      'seed.topics.a.configs.retension.ms: unknown topic config; did you mean retention.ms?',
+    ],
+    [
+      'seed:\n  schemas:\n    a: { versions: [{ schema: { type: x } }] }',
+      'seed.schemas.a.versions[0]: invalid schema',
+    ],
+  ] as const) {
+    const path = projectWith(t, `profile: fast\n${text}`)
+    const found = await loadProject(path).catch((error) => error.message)
+    t.match(found, containing(`${path}: ${message}`))
+    t.match(found, containing(`(line ${text.split('\n').length + 1})`))
+  }
+})
+
+t.test('files from Windows editors, empty sections and exact numbers are read', async (t) => {
+  const text =
+    '\ufeffasVersion: 4.0\r\nusers:\r\nconfig:\r\n  log.retention.ms: 9223372036854775807\r\nseed:\r\n  topics:\r\n'
+  for (const encoding of ['utf8', 'utf16le'] as const) {
+    const { options } = await loadProject(projectWith(t, Buffer.from(text, encoding)))
+    t.strictSame(options, {
+      asVersion: '4.0',
+      config: { 'log.retention.ms': '9223372036854775807' },
+    })
+  }
+  t.strictSame((await loadProject(projectWith(t, '# empty'))).options, {})
+})
+
+t.test('the published JSON Schema is current, and works in another validator', async (t) => {
+  const published = JSON.parse(readFileSync('docs/samsa.schema.json', 'utf8'))
+  t.strictSame(published, PROJECT_SCHEMA, 'npm run project-schema regenerates it')
+  const isValid = new Ajv().compile(published)
+  t.ok(isValid(parse(readFileSync('examples/project-file/samsa.config.yaml', 'utf8'))))
+  t.notOk(isValid({ seed: { topics: { orders: { partition: 1 } } } }))
+})
