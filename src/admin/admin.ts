@@ -1,3 +1,4 @@
+import { MAX_RECORDS_PER_USER_OP } from '../controller/decision.js'
 import type { Brokers } from '../client/brokers.js'
 import { commitOffsets } from '../client/group-offsets.js'
 import type { RequestClient } from '../client/node-client.js'
@@ -83,7 +84,7 @@ export class Admin {
 
   async createTopics(topics: readonly TopicToCreate[], client?: RequestClient): Promise<void> {
     if (topics.length === 0) return
-    await this.#createTopics(topics, false, client)
+    for (const batch of creationBatches(topics)) await this.#createTopics(batch, false, client)
     await this.brokers().waitForMetadata()
   }
 
@@ -322,4 +323,21 @@ export class Admin {
 function require(errorCode: number, subject: string, reason: string | null = null): void {
   if (errorCode === ErrorCode.NONE) return
   throw new KafkaError(errorCode as ErrorCode, `${subject}: ${reason || errorName(errorCode)}`)
+}
+
+/** Splits topics into requests that stay within the controller's limit on metadata records. */
+function* creationBatches(topics: readonly TopicToCreate[]): Generator<TopicToCreate[]> {
+  let batch: TopicToCreate[] = []
+  let batchRecords = 0
+  for (const topic of topics) {
+    const records = 1 + topic.configs.size + (topic.partitions ?? topic.replicas?.length ?? 1)
+    if (batch.length > 0 && batchRecords + records > MAX_RECORDS_PER_USER_OP) {
+      yield batch
+      batch = []
+      batchRecords = 0
+    }
+    batch.push(topic)
+    batchRecords += records
+  }
+  yield batch
 }

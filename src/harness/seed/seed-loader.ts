@@ -1,6 +1,5 @@
-import type { Admin, TopicToCreate } from '../../admin/admin.js'
+import type { Admin } from '../../admin/admin.js'
 import type { OffsetToCommit } from '../../admin/views.js'
-import { MAX_PARTITIONS_PER_BATCH } from '../../controller/topics/create-topics.js'
 import { addressText } from '../../env/net/address-text.js'
 import { ConfigException } from '../../metadata/config/config-exception.js'
 import { ConfigResourceType } from '../../metadata/config/resource.js'
@@ -289,20 +288,13 @@ export class SeedLoader {
     const { metadata } = running.services
     const absent = topics.filter(([name]) => !metadata.topicsByName.has(name))
     const present = topics.filter(([name]) => metadata.topicsByName.has(name))
-    let batch: TopicToCreate[] = []
-    let batchPartitions = 0
-    for (const [name, seed] of absent) {
-      const plan = planned.get(name)!
-      if (batchPartitions + plan.partitions > MAX_PARTITIONS_PER_BATCH) {
-        await admin.createTopics(batch)
-        batch = []
-        batchPartitions = 0
-      }
-      const partitions = seed?.partitions ?? this.#impliedPartitions(plan)
-      batch.push({ name, partitions, configs: configTexts(seed?.configs) })
-      batchPartitions += plan.partitions
-    }
-    await admin.createTopics(batch)
+    await admin.createTopics(
+      absent.map(([name, seed]) => ({
+        name,
+        partitions: seed?.partitions ?? this.#impliedPartitions(planned.get(name)!),
+        configs: configTexts(seed?.configs),
+      })),
+    )
     for (const [name, seed] of present)
       await admin.setTopicConfigs(name, configTexts(seed?.configs))
   }

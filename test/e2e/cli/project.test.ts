@@ -134,11 +134,12 @@ t.test(
 )
 
 t.test(
-  'samsa init --from copies 2,000 topics, with more partitions than one request creates',
+  'samsa init --from copies 2,000 topics, which one request cannot create',
   async (t) => {
-    const topic = { partitions: 6, configs: { 'cleanup.policy': 'compact' } }
+    const topic = { partitions: 2, configs: { 'cleanup.policy': 'compact', 'retention.ms': '-1', 'segment.ms': '60000' } }
     const topics = Object.fromEntries(Array.from({ length: 2000 }, (_, i) => [`topic-${i}`, topic]))
     await using source = await startBroker({ seed: { topics } })
+  await source.reset()
     const directory = directoryWith(t, {})
     await samsa(t, directory, 'init', '--from', source.bootstrapServers)
     t.ok(isDeepStrictEqual(parse(readFileSync(join(directory, FILE), 'utf8')).seed, { topics }))
