@@ -1,7 +1,7 @@
-import { MAX_RECORDS_PER_USER_OP } from '../controller/decision.js'
 import type { Brokers } from '../client/brokers.js'
 import { commitOffsets } from '../client/group-offsets.js'
 import type { RequestClient } from '../client/node-client.js'
+import { MAX_RECORDS_PER_USER_OP } from '../controller/decision.js'
 import { ConfigResourceType } from '../metadata/config/resource.js'
 import { ErrorCode, errorName, KafkaError } from '../protocol/errors.js'
 import {

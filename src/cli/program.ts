@@ -159,8 +159,8 @@ function topLevelHelp(): readonly string[] {
     }
   }
   return [
-    // Omits the blank line after the usage, so that the help fits one screen.
-    ...helpLines(root).toSpliced(1, 1),
+    // Omits the blank lines around the description, so that the help fits one screen.
+    ...helpLines(root).toSpliced(3, 1).toSpliced(1, 1),
     '',
     'Control a test broker (started with --control-port):',
     ...root

@@ -17,8 +17,17 @@ t.test('samsa init copies three Apache Kafka nodes to a project for one broker',
   const voters = controllerPorts.map((port, id) => `${id}@127.0.0.1:${port}`).join()
   const nodes = await Promise.all(
     controllerPorts.map(async (controllerPort, id) => {
-      const properties = { 'node.id': id, 'controller.quorum.voters': voters, 'log.retention.hours': 5 }
-      const node = await launchApacheKafka({ directory: join(data, `${id}`), controllerPort, properties, heap: '384m' })
+      const properties = {
+        'node.id': id,
+        'controller.quorum.voters': voters,
+        'log.retention.hours': 5,
+      }
+      const node = await launchApacheKafka({
+        directory: join(data, `${id}`),
+        controllerPort,
+        properties,
+        heap: '384m',
+      })
       t.teardown(() => node.stop('SIGKILL'))
       return node
     }),
@@ -34,7 +43,9 @@ t.test('samsa init copies three Apache Kafka nodes to a project for one broker',
     return nodes.every(({ port }) => listed.includes(`${port}`))
   }
   await until(hasAllBrokers, 'three brokers', STARTING_MS)
-  await run('topics create orders --partitions 4 --replicas 3 --set min.insync.replicas=2 --set cleanup.policy=compact,delete')
+  await run(
+    'topics create orders --partitions 4 --replicas 3 --set min.insync.replicas=2 --set cleanup.policy=compact,delete',
+  )
   await run('records produce orders private --key a')
   await run('groups commit billing orders=0')
 

@@ -4,9 +4,12 @@ import { randomUuid, systemRandom } from '../../env/random.js'
 import { pause, systemClock } from '../../env/time/clock.js'
 import type { Environment } from '../environment.js'
 import { createStateDirectory } from '../state-directory.js'
+import { printWarning } from '../terminal.js'
 import { BACKGROUND_VARIABLE, BackgroundBroker, type BackgroundState } from './background-broker.js'
 
 const POLL_MS = 10
+/** A log line about a seed. It often asks for an action, so the user must see it without `samsa logs`. */
+const SEED_WARNING = / WARN: (.*) \{(?:"node":\d+,)?"seed":true\}$/gm
 
 /**
  * Starts a background broker and resolves when it is ready.
@@ -22,15 +25,17 @@ export async function launch(
   const directory = createStateDirectory(disk, randomUuid(systemRandom), environment)
   const broker = new BackgroundBroker(disk, directory)
   const child = startDetached(args, broker.logFile, { [BACKGROUND_VARIABLE]: directory })
+  const readLog = (): string => disk.readFile(broker.logFile)?.toString('utf8') ?? ''
   for (;;) {
     const { state } = broker
     if (state !== undefined) {
       await removeCrashed(disk, environment, state)
       child.release()
+      for (const [, warning] of readLog().matchAll(SEED_WARNING)) printWarning(warning!)
       return state
     }
     if (child.exitCode !== undefined) {
-      const log = disk.readFile(broker.logFile)?.toString('utf8') ?? ''
+      const log = readLog()
       broker.remove()
       throw new Error(
         /^samsa: (.*)$/m.exec(log)?.[1] ?? (log.trim() || 'the broker exited during startup'),

@@ -5,7 +5,7 @@ import t, { type Test } from 'tap'
 import { parse } from 'yaml'
 import { startBroker } from '../../../src/index.js'
 import { RemoteSchemas } from '../../../src/schema-registry/remote-schemas.js'
-import { directoryWith } from '../../support/files.js'
+import { directoryWith, writeFiles } from '../../support/files.js'
 import { freePort } from '../../support/ports.js'
 import { Samsa, samsa } from '../../support/samsa-command.js'
 import { until } from '../../support/until.js'
@@ -63,6 +63,36 @@ for (const cluster of ['', 'brokers: 2\nracks: [a, b]']) {
     t.strictSame(stdout.match(/open|closed/g), ['open'])
   })
 }
+
+t.test(
+  'a background start shows the warnings of its seed, and stop selects its port',
+  async (t) => {
+    const [port, other] = [await freePort(), await freePort()]
+    const text = (count: number) =>
+      `port: ${port}\nseed: { topics: { a: { partitions: ${count} } } }`
+    const directory = directoryWith(t, { [FILE]: text(1) })
+    const run = async (...args: string[]): Promise<Samsa> => {
+      const command = new Samsa(t, directory, args, {
+        XDG_STATE_HOME: directory,
+        TMPDIR: directory,
+      })
+      await command.ended()
+      return command
+    }
+    try {
+      await run('start', '--background', '--memory', '--port', `${other}`)
+      t.match(await run('start', '--background'), { exitCode: 0, stderr: '' })
+      t.equal((await run('stop')).stdout, `stopped localhost:${port}\n`)
+      writeFiles(directory, { [FILE]: text(2) })
+      t.match(
+        (await run('start', '--background')).stderr,
+        /run: samsa topics alter a --partitions 2/,
+      )
+    } finally {
+      for (const each of [port, other]) await run('stop', `${each}`)
+    }
+  },
+)
 
 t.test('a mistake stops the start before anything is written', async (t) => {
   const directory = directoryWith(t, { [FILE]: 'port: 0\nprofil: fast' })
@@ -133,15 +163,15 @@ t.test(
   },
 )
 
-t.test(
-  'samsa init --from copies 2,000 topics, which one request cannot create',
-  async (t) => {
-    const topic = { partitions: 2, configs: { 'cleanup.policy': 'compact', 'retention.ms': '-1', 'segment.ms': '60000' } }
-    const topics = Object.fromEntries(Array.from({ length: 2000 }, (_, i) => [`topic-${i}`, topic]))
-    await using source = await startBroker({ seed: { topics } })
+t.test('samsa init --from copies 2,000 topics, which one request cannot create', async (t) => {
+  const topic = {
+    partitions: 2,
+    configs: { 'cleanup.policy': 'compact', 'retention.ms': '-1', 'segment.ms': '60000' },
+  }
+  const topics = Object.fromEntries(Array.from({ length: 2000 }, (_, i) => [`topic-${i}`, topic]))
+  await using source = await startBroker({ seed: { topics } })
   await source.reset()
-    const directory = directoryWith(t, {})
-    await samsa(t, directory, 'init', '--from', source.bootstrapServers)
-    t.ok(isDeepStrictEqual(parse(readFileSync(join(directory, FILE), 'utf8')).seed, { topics }))
-  },
-)
+  const directory = directoryWith(t, {})
+  await samsa(t, directory, 'init', '--from', source.bootstrapServers)
+  t.ok(isDeepStrictEqual(parse(readFileSync(join(directory, FILE), 'utf8')).seed, { topics }))
+})

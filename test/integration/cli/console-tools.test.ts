@@ -263,7 +263,7 @@ t.test(
       const args = serverStartArguments(
         `tool ${tool} a.properties --override node.id=7`.split(' '),
       )!
-      t.equal(args.join(' '), 'start --config a.properties --set node.id=7')
+      t.equal(args.join(' '), 'start --no-project --config a.properties --set node.id=7')
       const start = await parseCommandLine(args)
       t.match(
         start.kind === 'start' && (await kafkaReadyLines(start.args)).join(),
