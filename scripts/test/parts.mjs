@@ -519,6 +519,13 @@ const full = [
     timeoutSeconds: 600,
   },
   { name: 'schemas-kafka', files: ['oracle/schemas'], tools: apacheKafka, timeoutSeconds: 300 },
+  { name: 'init-kafka', files: ['oracle/init'], tools: apacheKafka, timeoutSeconds: 600 },
+  {
+    name: 'example-project-file',
+    files: ['packaging/examples/project-file'],
+    tools: ['python'],
+    timeoutSeconds: 600,
+  },
   {
     name: 'example-schema-registry-pytest',
     files: ['packaging/examples/schema-registry-pytest'],
