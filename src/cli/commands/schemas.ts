@@ -122,6 +122,11 @@ function withSchemas(
     const { schemas, formats } = await (await import('./schema-store.js')).openSchemaStore(call)
     try {
       return await run(call, schemas)
+    } catch (error) {
+      if (error instanceof RegistryError && error.message.includes('no reference matches')) {
+        error.message += '. Register that file, and add --reference NAME=SUBJECT:VERSION'
+      }
+      throw error
     } finally {
       await formats.close()
     }

@@ -60,6 +60,7 @@ export async function resolveStartArguments(
   try {
     const args = toStartArguments(withDefaults(given, flags))
     if (args.separateProcesses) requireSeparable(project)
+    warnAboutUnservedSchemas(project, args)
     const seeds = [...project.seeds, ...args.seeds]
     // The kits read the output up to this line.
     return { ...args, seeds, project: project.options, projectNote: `its project file is ${path}` }
@@ -144,4 +145,16 @@ function withDefaults(given: ParsedArguments, flags: Flags): ParsedArguments {
 function requireSeparable({ options, seeds }: Project): void {
   const key = seeds.length > 0 ? 'seed' : KEYS_WITHOUT_FLAGS.find((name) => name in options)
   if (key !== undefined) throw new UsageError(`--processes cannot be used with the key ${key}`)
+}
+
+function warnAboutUnservedSchemas({ path, options, seeds }: Project, args: StartArguments): void {
+  // A container's variables can still enable the registry.
+  if (
+    options.schemaRegistry !== undefined ||
+    args.schemaRegistryPort !== undefined ||
+    args.container
+  )
+    return
+  if (seeds.every(({ schemas = {} }) => Object.keys(schemas).length === 0)) return
+  printWarning(`${path} has schemas, but clients can read them only with "schemaRegistry: true"`)
 }

@@ -63,19 +63,40 @@ function checkSetting(table: ConfigTable, name: string, value: string): void {
   if (meant !== undefined) throw new TypeError(`unknown broker setting; did you mean ${meant}?`)
 }
 
-/** @throws TypeError */
-export async function checkProjectSeed(seed: Seed, { asVersion }: ProjectOptions): Promise<void> {
+/**
+ * @param earlier the project's seeds that are loaded before this one
+ * @throws TypeError
+ */
+export async function checkProjectSeed(
+  seed: Seed,
+  { asVersion }: ProjectOptions,
+  earlier: readonly Seed[],
+): Promise<void> {
   const table = {
     ...(oldRelease(asVersion)?.topicConfigs ?? topicConfigs),
     ...schemaValidationConfigs,
   }
+  const subjects = new Set([...earlier, seed].flatMap(({ schemas = {} }) => Object.keys(schemas)))
   for (const [topic, each] of Object.entries(seed.topics ?? {})) {
     checkAt(`topics.${topic}`, () => requireTopicName(topic))
+    for (const key of ['keySchema', 'valueSchema'] as const) {
+      checkAt(`topics.${topic}.${key}`, () => checkSubjectName(each?.[key], subjects))
+    }
     for (const [name, value] of configTexts(each?.configs ?? {})) {
       checkAt(`topics.${topic}.configs.${name}`, () => checkTopicConfig(table, name, value))
     }
   }
   if (seed.schemas !== undefined) await checkSchemas(seed.schemas)
+}
+
+/** Rejects a misspelled subject. An export or a client may register any other. */
+function checkSubjectName(name: string | undefined, subjects: ReadonlySet<string>): void {
+  if (name === undefined || subjects.has(name)) return
+  const meant = nearestName(name, subjects)
+  if (meant === undefined) return
+  throw new TypeError(
+    `unknown subject; did you mean ${meant}? Otherwise, add "${name}: {}" to schemas`,
+  )
 }
 
 function checkTopicConfig(table: ConfigTable, name: string, value: string): void {

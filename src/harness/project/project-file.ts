@@ -39,7 +39,7 @@ export async function loadProject(path: string): Promise<Project> {
   for (const [i, each] of [seed].flat().entries()) {
     const key = Array.isArray(seed) ? `seed[${i}]` : 'seed'
     const loaded = await loadSeedAt(key, each, directoryOf(path), document)
-    await checkProjectSeed(loaded, options).catch((error) => {
+    await checkProjectSeed(loaded, options, seeds).catch((error) => {
       throw located(error, loaded.locate!)
     })
     seeds.push(loaded)

@@ -1,6 +1,7 @@
 import type { RecordImport } from '../../record-io/record-import.js'
 import type { RecordSource } from '../../record-io/record-source.js'
 import type { Seed } from './seed.js'
+import type { SeedVersions } from './subject-registration.js'
 
 /** A validated seed. */
 export interface LoadedSeed extends Seed {
@@ -8,6 +9,8 @@ export interface LoadedSeed extends Seed {
   readonly records?: RecordImport
   /** The content of each topic's `file`. */
   readonly files?: ReadonlyMap<string, RecordSource>
+  /** The versions that serialize the records, if the seed's subjects are already registered. */
+  readonly schemaVersions?: SeedVersions
   /** Whether existing topics are left unchanged when this is a startup seed. */
   readonly skipsExistingTopics?: boolean
   /** Warnings from parsing the file. */

@@ -12,6 +12,8 @@ import {
 import { directoryOf, pathIn, type SeedStorage } from './seed-storage.js'
 
 const MAX_SCHEMA_MIB = 32
+/** The start of a message about a subject, or about one of its versions. */
+const SUBJECT_KEY = /^schemas\.(.+?)(?:\.versions\[(\d+)\])?: /
 
 /**
  * Replaces the paths in a seed's subjects with the files' text. Each imported file becomes a reference
@@ -23,6 +25,8 @@ export class SchemaFiles {
   readonly #declared: ReadonlyMap<string, SubjectSeed>
   /** The subject of each path. */
   readonly #owners = new Map<string, string>()
+  /** The path of each subject that only an import defines. */
+  readonly #imported = new Map<string, string>()
   readonly #texts = new Map<string, string | undefined>()
 
   /** @param directory the prefix of relative paths */
@@ -48,6 +52,20 @@ export class SchemaFiles {
       }
     }
     return Object.fromEntries(this.#resolved)
+  }
+
+  /**
+   * Adds the schema's file to a message about a subject.
+   * @param locateInSeed adds the seed's file and line
+   */
+  locate(message: string, locateInSeed: (message: string) => string): string {
+    const [key, subject = '', index = '-1'] = SUBJECT_KEY.exec(message) ?? []
+    if (key === undefined) return locateInSeed(message)
+    const problem = message.slice(key.length)
+    const imported = this.#imported.get(subject)
+    if (imported !== undefined) return `${imported}, imported as the subject ${subject}: ${problem}`
+    const path = this.#pathOf(this.#declared.get(subject)?.versions?.at(Number(index)))
+    return locateInSeed(path === undefined ? message : `${key}${path}: ${problem}`)
   }
 
   /** @param importers the chain of files that has led to this subject */
@@ -104,6 +122,7 @@ export class SchemaFiles {
     const version = await this.#load(path, { schemaType }, importers)
     const subject = this.#unusedSubject(name.replace(/^(\.\.?\/)+/, ''))
     this.#owners.set(path, subject)
+    this.#imported.set(subject, path)
     // The seed may list the subject only to set its compatibility level.
     this.#resolved.delete(subject)
     this.#resolved.set(subject, { ...this.#declared.get(subject), versions: [version] })
@@ -122,7 +141,13 @@ export class SchemaFiles {
   #find(type: SchemaType, name: string, importer: string): string | undefined {
     if (type === 'AVRO') return this.#findAvroType(name, importer)
     const roots = type === 'JSON' ? [directoryOf(importer)] : this.#protobufRoots(importer)
-    return roots.map((root) => pathIn(root, name)).find((path) => this.#text(path) !== undefined)
+    const paths = roots.map((root) => pathIn(root, name))
+    const found = paths.find((path) => this.#text(path) !== undefined)
+    // A JSON reference can also name an `$id` inside the schema.
+    if (found !== undefined || type === 'JSON') return found
+    throw new TypeError(
+      `${importer} imports ${name}, but none of these files exists: ${paths.join(', ')}`,
+    )
   }
 
   /** Returns the file's directory and its parents, up to the first that contains the seed. */

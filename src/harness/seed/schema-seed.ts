@@ -31,6 +31,7 @@ export type SubjectSeeds = Readonly<Record<string, SubjectSeed>>
 export const LATEST_VERSION = -1
 /** No schema text has this form. */
 const SCHEMA_PATH = /^[^\n"{;]+\.(avsc|json|proto)$/i
+const FILE_NAME = /^[\w./\\-]+\.[a-z]+$/i
 
 /** Returns the path of a schema's file, or undefined if the schema is inline. */
 export const schemaPathOf = ({ schema }: SchemaSeed): string | undefined =>
@@ -56,6 +57,11 @@ function checkSchema(at: string, value: unknown): void {
   const { schema, schemaType, references = [] } = objectAt(at, value, fields)
   if (typeof schema !== 'string' && (typeof schema !== 'object' || schema === null)) {
     throw new TypeError(`${at}.schema must be a string or a JSON object`)
+  }
+  if (typeof schema === 'string' && FILE_NAME.test(schema) && !SCHEMA_PATH.test(schema)) {
+    throw new TypeError(
+      `${at}.schema: ${schema}: the name of a schema file must end in .avsc, .json or .proto`,
+    )
   }
   if (schemaType !== undefined) requireOneOf(`${at}.schemaType`, schemaType, TYPES)
   if (!Array.isArray(references)) throw new TypeError(`${at}.references must be a list`)

@@ -104,7 +104,10 @@ export async function withFiles(
     const loaded = { ...seed, ...(files.size > 0 && { files }) }
     if (hasSchemaFiles(seed.schemas)) {
       const { SchemaFiles } = await import('./schema-files.js')
-      loaded.schemas = await new SchemaFiles(seed.schemas!, directory, storage).resolve()
+      const schemaFiles = new SchemaFiles(seed.schemas!, directory, storage)
+      const { locate = (message: string) => message } = seed
+      loaded.schemas = await schemaFiles.resolve()
+      loaded.locate = (message) => schemaFiles.locate(message, locate)
     }
     return Object.defineProperty(loaded, LOADED, { value: true })
   } catch (error) {

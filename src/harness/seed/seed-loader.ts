@@ -25,7 +25,12 @@ import {
 import type { SeedSerializer } from './seed-serializer.js'
 import { type RecordRun, runsOf, TransactionWriter } from './seed-transactions.js'
 import { shareGroupsWarning } from './share-groups-warning.js'
-import { registerSubjects, updateSubject } from './subject-registration.js'
+import {
+  registeredVersion,
+  registerSubjects,
+  updateSubject,
+  withSeedVersions,
+} from './subject-registration.js'
 
 const ALL_CONTEXTS = ':*:'
 
@@ -121,12 +126,17 @@ export class SeedLoader {
     const { locate = (message: string) => message } = seed
     const registry = await this.options.registry!()
     const warnings: string[] = []
+    const schemaVersions = new Map<string, number>()
     try {
-      for (const [name, subject] of subjects) {
+      for (const [name, given] of subjects) {
+        const subject = withSeedVersions(given, schemaVersions)
         if (existing.has(name)) warnings.push(...(await updateSubject(registry, name, subject)))
         else await registerSubjects(registry, { [name]: subject })
+        const version = await registeredVersion(registry, name, subject)
+        if (version !== undefined) schemaVersions.set(name, version)
       }
-      return [...warnings, ...(await this.#apply({ ...seed, schemas: {} }, filled))].map(locate)
+      const rest = { ...seed, schemas: {}, schemaVersions }
+      return [...warnings, ...(await this.#apply(rest, filled))].map(locate)
     } catch (error) {
       // A record may be invalid only because its schema was rejected.
       if (error instanceof Error)
@@ -209,10 +219,13 @@ export class SeedLoader {
   }
 
   /** Loads the registry only if some records need a schema. */
-  async #serializer({ schemas = {} }: Seed, topics: Topics): Promise<SeedSerializer | undefined> {
+  async #serializer(
+    { schemas = {}, schemaVersions }: LoadedSeed,
+    topics: Topics,
+  ): Promise<SeedSerializer | undefined> {
     if (!topics.some(([, topic]) => needsSchema(topic))) return undefined
     const { SeedSerializer } = await import('./seed-serializer.js')
-    return new SeedSerializer(await this.options.registry!(), schemas)
+    return new SeedSerializer(await this.options.registry!(), schemas, schemaVersions)
   }
 
   /** Describes a topic as it will be when the records are written. @throws TypeError */

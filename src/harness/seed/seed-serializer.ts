@@ -11,7 +11,7 @@ import type { SchemaRegistry } from '../../schema-registry/registry.js'
 import { RegistryError } from '../../schema-registry/registry-error.js'
 import { type SubjectSeed, schemaContent } from './schema-seed.js'
 import type { TopicSeed } from './seed.js'
-import { registerSubjects } from './subject-registration.js'
+import { registerSubjects, type SeedVersions } from './subject-registration.js'
 
 /** A subject's latest schema. It has no id until the seed has registered it. */
 type PlannedSchema = SchemaContent & { readonly id?: number }
@@ -27,6 +27,7 @@ export class SeedSerializer {
   constructor(
     private readonly registry: SchemaRegistry,
     private readonly subjects: Readonly<Record<string, SubjectSeed>>,
+    private readonly versions: SeedVersions = new Map(),
   ) {}
 
   /**
@@ -106,7 +107,7 @@ export class SeedSerializer {
         await registerSubjects(registry, this.subjects)
       }
     }
-    const schema = await registry.version(subject, 'latest')
+    const schema = await registry.version(subject, this.versions.get(subject) ?? 'latest')
     return { schema, source: await registry.source(schema) }
   }
 

@@ -1,11 +1,21 @@
+import type { SchemaReference } from '../../schema-registry/model.js'
 import type { SchemaRegistry } from '../../schema-registry/registry.js'
 import { REGISTRY_ERRORS, RegistryError } from '../../schema-registry/registry-error.js'
 import {
+  LATEST_VERSION,
   type SchemaSeed,
   type SubjectSeed,
   type SubjectSeeds,
   schemaContent,
 } from './schema-seed.js'
+
+const OLD_SCHEMA_TEXT = /\{oldSchema: .*(?=\{compatibility: )/s
+
+/**
+ * The registered version of each subject's last schema in a seed. It is not the latest one after an edit was
+ * reverted, or after a client has registered another schema.
+ */
+export type SeedVersions = ReadonlyMap<string, number>
 
 /** @throws RegistryError that names the subject */
 export async function registerSubjects(
@@ -55,9 +65,10 @@ export async function updateSubject(
     if (!isRejection(error)) throw error
     const remedy =
       error.errorCode === REGISTRY_ERRORS.INCOMPATIBLE_SCHEMA[1]
-        ? `Make it compatible, or add "compatibility: NONE" to the subject ${subject} in the seed`
+        ? `Make it compatible, or add "compatibility: NONE" to the subject ${subject} in the seed's schemas, and to the subjects that import it`
         : 'Correct the problem'
-    warnings.push(`the changed schema was not registered. ${remedy}, and restart. ${error.message}`)
+    const reason = error.message.replace(OLD_SCHEMA_TEXT, '')
+    warnings.push(`the changed schema was not registered. ${remedy}, and restart. ${reason}`)
   }
   return warnings.map((warning) => `schemas.${subject}: ${warning}`)
 }
@@ -80,6 +91,34 @@ async function editedVersions(
     }
   }
   return versions.slice(-1)
+}
+
+/** Returns the version of a subject's last schema, or undefined if it is not registered. */
+export async function registeredVersion(
+  registry: SchemaRegistry,
+  subject: string,
+  { versions = [] }: SubjectSeed,
+): Promise<number | undefined> {
+  if (versions.length === 0) return undefined
+  try {
+    return (await registry.lookUp(subject, schemaContent(versions.at(-1)!))).version
+  } catch (error) {
+    if (!isRejection(error)) throw error
+    return undefined
+  }
+}
+
+/** Replaces references to a subject's latest version with references to the seed's own. */
+export function withSeedVersions(subject: SubjectSeed, own: SeedVersions): SubjectSeed {
+  const pin = (reference: SchemaReference): SchemaReference => {
+    if (reference.version !== LATEST_VERSION) return reference
+    return { ...reference, version: own.get(reference.subject) ?? LATEST_VERSION }
+  }
+  const versions = (subject.versions ?? []).map((each) => ({
+    ...each,
+    references: (each.references ?? []).map(pin),
+  }))
+  return { ...subject, versions }
 }
 
 const isRejection = (error: unknown): error is RegistryError =>

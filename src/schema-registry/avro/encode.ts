@@ -88,7 +88,8 @@ class Encoder {
 
   #fail(schema: Schema, value: Json | undefined, path: string, problem?: string): false {
     this.mismatch ??= () => {
-      const shown = value === undefined ? 'nothing' : printJson(value).slice(0, MAX_SHOWN)
+      if (value === undefined) return `the required ${typeName(schema)} field ${path} is missing`
+      const shown = printJson(value).slice(0, MAX_SHOWN)
       const type = problem === undefined ? typeName(schema) : logicalTypeOf(schema)
       const cause = problem === undefined ? '' : `: ${problem}`
       return `${shown} does not match the type ${type} (at ${path || '/'})${cause}`

@@ -51,6 +51,24 @@ t.test('the command and its clients use the file, and tests run beside them', as
   t.match(await test.get('/health'), /"profile":"ci"/)
 })
 
+t.test('schemas without a registry, and an import without a reference, get advice', async (t) => {
+  const directory = directoryWith(t, {
+    [FILE]: 'port: 0\nseed: { schemas: { cart: { versions: [{ schema: cart.proto }] } } }',
+    'cart.proto': 'import "item.proto"; message Cart {}',
+    'item.proto': 'message Item {}',
+  })
+  const unserved = await start(t, directory, ['--memory'])
+  t.match(unserved.broker.stderr, /only with "schemaRegistry: true"/)
+  const { broker, port } = await start(t, directory, ['--memory', '--schema-registry', '0'])
+  t.notMatch(broker.stderr, /schemaRegistry/)
+  const check = ['schemas', 'check', 'cart', 'cart.proto', '--bootstrap', `${port}`]
+  t.match((await samsa(t, directory, ...check)).stderr, /add --reference/)
+  t.equal(
+    (await samsa(t, directory, ...check, '--reference', 'item.proto=item.proto:1')).exitCode,
+    0,
+  )
+})
+
 for (const cluster of ['', 'brokers: 2\nracks: [a, b]']) {
   t.test(`users and ACLs apply to ${cluster ? 'a cluster' : 'one broker'}`, async (t) => {
     const access =

@@ -108,10 +108,25 @@ t.test('a restart registers edited schemas, and reports incompatible ones', asyn
   assertMatch(t, edited.warnings, [/shop.Money: .* version 2/, /order: .* version 2/])
   const rejected = await restart({ 'avro/order.avsc': record('Order', CENTS) })
   assertMatch(t, rejected.warnings, [/not registered.*"compatibility: NONE".*MISSING_DEFAULT/])
+  t.notMatch(rejected.warnings[0], /oldSchema:/)
   const lenient = ORDER.replace('{', '{ compatibility: NONE,')
   const { broker } = await restart({ 'seed.yaml': `schemas: { ${lenient} }` })
   t.strictSame(await registryOf(broker).versions('order', {}), [1, 2, 3])
   t.strictSame(await registryOf(broker).versions('shop.Money', {}), [1, 2], 'nothing is removed')
+})
+
+t.test('after a reverted edit, records use the schemas of the files', async (t) => {
+  const restart = restarter(t)
+  const schemas = `schemas: { shop.Money: { compatibility: NONE }, ${ORDER.replace('{', '{ compatibility: NONE,')} }`
+  await restart({ ...AVRO, 'seed.yaml': schemas })
+  await restart({ 'avro/money.avsc': record('Money', CENTS, { name: 'unit', type: 'string' }) })
+  const topics =
+    'topics: { new: { valueSchema: order, records: [{ value: { total: { cents: 1 } } }] } }'
+  const { broker, warnings } = await restart({ ...AVRO, 'seed.yaml': `${schemas}\n${topics}` })
+  t.strictSame(warnings, [])
+  t.strictSame(await registryOf(broker).versions('order', {}), [1, 2])
+  const [order] = await broker.topic('new').records()
+  t.equal(order?.valueBytes?.toString('hex'), '000000000202')
 })
 
 t.test('a changed partition count is a warning whose command applies it', async (t) => {

@@ -88,12 +88,35 @@ t.test('a mistake is reported with its file, its line and the nearest key', asyn
       'seed:\n  schemas:\n    a: { versions: [{ schema: { type: x } }] }',
       'seed.schemas.a.versions[0]: invalid schema',
     ],
+    [
+      'seed:\n  schemas:\n    a: { versions: [{ schema: a.avcs }] }',
+      'seed.schemas.a.versions[0].schema: a.avcs: the name of a schema file must end in',
+    ],
+    [
+      'seed:\n  schemas: { purchase: {} }\n  topics: { a: { valueSchema: purchse } }',
+      'seed.topics.a.valueSchema: unknown subject; did you mean purchase?',
+    ],
   ] as const) {
     const path = projectWith(t, `profile: fast\n${text}`)
     const found = await loadProject(path).catch((error) => error.message)
     t.match(found, containing(`${path}: ${message}`))
     t.match(found, containing(`(line ${text.split('\n').length + 1})`))
   }
+})
+
+t.test('a mistake in a schema names its file', async (t) => {
+  const text = 'seed: { schemas: { item: { versions: [{ schema: cart.proto }] } } }'
+  const load = (files: Files) => loadProject(projectWith(t, text, files))
+  const cart = { 'cart.proto': 'import "item.proto"; message Cart {}' }
+  await t.rejects(load({ 'cart.proto': 'message' }), /cart.proto: invalid schema.*\(line 1\)$/)
+  await t.rejects(
+    load(cart),
+    /cart.proto imports item.proto, but none of these files exists: .*item.proto/,
+  )
+  await t.rejects(
+    load({ ...cart, 'item.proto': 'message' }),
+    /item.proto, imported as the subject item.proto: invalid schema/,
+  )
 })
 
 t.test('files from Windows editors, empty sections and exact numbers are read', async (t) => {

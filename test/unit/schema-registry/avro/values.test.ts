@@ -144,7 +144,7 @@ t.test('a value that violates the schema is rejected with its path', async (t) =
   const row = record({ name: 'ids', type: { type: 'array', items: ['null', 'int'] } })
   const misfits: [unknown, string][] = [
     [{ ids: [1, 2.5] }, '2.5 does not match the type int (at /ids/1)'],
-    [{}, 'nothing does not match the type array (at /ids)'],
+    [{}, 'the required array field /ids is missing'],
     [{ ids: [], id: 1 }, 'Row has no field id (at /)'],
   ]
   for (const [value, message] of misfits) {
