@@ -297,7 +297,7 @@ export class ReplicaManager implements MetadataPublisher {
       if (type === ConfigResourceType.BROKER) {
         // The broker's topic defaults may have changed.
         this.#settings.clear()
-        for (const topic of this.#partitions.keys()) this.#applySettings(topic)
+        for (const topic of this.#image!.topicsByName.keys()) this.#applySettings(topic)
         // `num.replica.fetchers` may have changed.
         this.#reassignFetchers()
       } else if (type === ConfigResourceType.TOPIC) {
@@ -316,10 +316,14 @@ export class ReplicaManager implements MetadataPublisher {
   }
 
   #applySettings(topic: string): void {
-    const partitions = this.#partitions.get(topic)
-    if (partitions === undefined) return
-    const settings = this.#settingsOf(topic)
-    for (const partition of partitions.values()) partition.settings = settings
+    for (const partition of this.#partitions.get(topic)?.values() ?? []) {
+      partition.settings = this.#settingsOf(topic)
+    }
+    // Retention and compaction also apply to a loaded log whose replica could not be opened.
+    for (const partition of this.#image!.topicsByName.get(topic)?.partitions.keys() ?? []) {
+      const log = this.logs.log(topic, partition)
+      if (log !== undefined) log.config = this.logConfig(topic)
+    }
   }
 
   #deleteTopic({ name, partitions }: TopicImage): void {

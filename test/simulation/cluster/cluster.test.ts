@@ -104,3 +104,7 @@ t.test('a late transactional write retries the unacknowledged batch', (t) =>
 t.test('a client retries a replica whose disk was replaced before any I/O error', (t) =>
   t.resolves(simulateCluster(32)),
 )
+
+t.test('the log of a replica that cannot be opened follows its topic config', (t) =>
+  t.resolves(simulateCluster(10162)),
+)
