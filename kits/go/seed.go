@@ -59,7 +59,7 @@ func (b *Broker) SeedFile(path string) {
 
 // loadSeed sends a seed in one request. If it is binary, is too large or names other files, samsa seed uploads it.
 func (b *Broker) loadSeed(path string, content []byte, mediaType, topic string) error {
-	if mediaType != "" && len(content) <= maxBodyBytes && utf8.Valid(content) {
+	if mediaType != "" && len(content) <= maxBodyBytes && isText(content) {
 		err := b.send("POST", "/seed?topic="+url.QueryEscape(topic), content, mediaType, nil)
 		var rejection apiError
 		if !errors.As(err, &rejection) || rejection.Code != "SEED_NAMES_FILES" {
@@ -75,4 +75,9 @@ func (b *Broker) loadSeed(path string, content []byte, mediaType, topic string) 
 		return fmt.Errorf("%w: %s", err, bytes.TrimSpace(output))
 	}
 	return nil
+}
+
+// isText reports whether content is UTF-8, or starts with a UTF-16 byte order mark.
+func isText(content []byte) bool {
+	return utf8.Valid(content) || bytes.HasPrefix(content, []byte{0xff, 0xfe}) || bytes.HasPrefix(content, []byte{0xfe, 0xff})
 }

@@ -1,5 +1,6 @@
 import asyncio
 import base64
+import codecs
 import copy
 import hashlib
 import json
@@ -257,7 +258,7 @@ class Samsa:
 
     def _post_seed(self, content: bytes, media_type: Optional[str], topic: str) -> bool:
         """Sends a seed in one request. Returns False if it is binary, is too large or names other files."""
-        if media_type is None or len(content) > MAX_BODY_BYTES or not _is_utf8(content):
+        if media_type is None or len(content) > MAX_BODY_BYTES or not _is_text(content):
             return False
         try:
             self._send("POST", f"/seed?topic={_name(topic)}", content, media_type)
@@ -587,7 +588,9 @@ def _command() -> str:
     return command
 
 
-def _is_utf8(content: bytes) -> bool:
+def _is_text(content: bytes) -> bool:
+    if content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
+        return True
     try:
         content.decode()
     except UnicodeDecodeError:

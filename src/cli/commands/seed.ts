@@ -29,6 +29,7 @@ const MEDIA_TYPES: Readonly<Record<SeedFormat, string>> = {
 }
 /** The names whose format a media type expresses. */
 const HAS_MEDIA_TYPE = /\.(ya?ml|jsonl?|ndjson|[ct]sv)$/i
+const UTF_16_MARKS = ['fffe', 'feff']
 const CHUNK_BYTES = 1024 * 1024
 /** The name of a seed from stdin, which makes its paths relative to the working directory. */
 const STDIN_FILE = 'stdin.json'
@@ -117,7 +118,8 @@ async function post(
   api: ControlClient,
   { file, content, topic }: SeedFile,
 ): Promise<Of<typeof Seeded> | undefined> {
-  const fits = HAS_MEDIA_TYPE.test(file) && content.length <= LIMITS.maxBodyBytes && isUtf8(content)
+  const isText = isUtf8(content) || UTF_16_MARKS.includes(content.toString('hex', 0, 2))
+  const fits = HAS_MEDIA_TYPE.test(file) && content.length <= LIMITS.maxBodyBytes && isText
   if (!fits) return undefined
   try {
     return await api.send('/seed', content, MEDIA_TYPES[seedFormatOf(file)], { topic })

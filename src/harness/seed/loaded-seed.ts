@@ -1,7 +1,7 @@
 import type { RecordImport } from '../../record-io/record-import.js'
 import type { RecordSource } from '../../record-io/record-source.js'
 import type { Seed } from './seed.js'
-import type { SeedVersions } from './subject-registration.js'
+import type { SeedVersions } from './subject-updates.js'
 
 /** A validated seed. */
 export interface LoadedSeed extends Seed {

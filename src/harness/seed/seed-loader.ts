@@ -12,6 +12,7 @@ import type { RecordSource, SourceRecord } from '../../record-io/record-source.j
 import type { TopicConfigs } from '../../record-io/record-summary.js'
 import type { SchemaRegistry } from '../../schema-registry/registry.js'
 import { configTexts } from '../options/config-texts.js'
+import { AppliedSubjects } from './applied-subjects.js'
 import type { LoadedSeed } from './loaded-seed.js'
 import { keepPartitionCounts } from './partition-changes.js'
 import {
@@ -25,12 +26,8 @@ import {
 import type { SeedSerializer } from './seed-serializer.js'
 import { type RecordRun, runsOf, TransactionWriter } from './seed-transactions.js'
 import { shareGroupsWarning } from './share-groups-warning.js'
-import {
-  registeredVersion,
-  registerSubjects,
-  updateSubject,
-  withSeedVersions,
-} from './subject-registration.js'
+import { registerSubjects } from './subject-registration.js'
+import { SubjectUpdates } from './subject-updates.js'
 
 const ALL_CONTEXTS = ':*:'
 
@@ -76,7 +73,8 @@ export class SeedLoader {
   async begin(seeds: readonly LoadedSeed[]): Promise<string[]> {
     if (seeds.length === 0) return []
     const { running } = this.options
-    const { metadata } = running.services
+    const { metadata, disk, logs } = running.services
+    const applied = new AppliedSubjects(disk, logs.metadataDirectory.path)
     await running.waitForGroupsLoaded()
     // Look these up first, so that data from one seed does not count as existing for the next.
     const groups = new Set(await groupIds(running))
@@ -109,9 +107,10 @@ export class SeedLoader {
       const unwritten = new Set([...filled, ...fitted.deferred])
       warnings.push(
         ...fitted.warnings,
-        ...(await this.#applyEdited(fitted.seed, subjects, unwritten)),
+        ...(await this.#applyEdited(fitted.seed, subjects, applied, unwritten)),
       )
     }
+    applied.save()
     return warnings
   }
 
@@ -119,23 +118,19 @@ export class SeedLoader {
   async #applyEdited(
     seed: LoadedSeed,
     existing: ReadonlySet<string>,
+    applied: AppliedSubjects,
     filled: ReadonlySet<string>,
   ): Promise<string[]> {
-    const subjects = Object.entries(seed.schemas ?? {})
-    if (!subjects.some(([name]) => existing.has(name))) return this.apply(seed, filled)
-    const { locate = (message: string) => message } = seed
-    const registry = await this.options.registry!()
-    const warnings: string[] = []
-    const schemaVersions = new Map<string, number>()
+    const { schemas = {}, topics = {}, locate = (message: string) => message } = seed
+    if (!Object.keys(schemas).some((name) => existing.has(name))) {
+      for (const [name, subject] of Object.entries(schemas)) applied.add(name, subject)
+      return this.apply(seed, filled)
+    }
+    const updates = new SubjectUpdates(await this.options.registry!(), existing, applied)
+    const { warnings } = updates
     try {
-      for (const [name, given] of subjects) {
-        const subject = withSeedVersions(given, schemaVersions)
-        if (existing.has(name)) warnings.push(...(await updateSubject(registry, name, subject)))
-        else await registerSubjects(registry, { [name]: subject })
-        const version = await registeredVersion(registry, name, subject)
-        if (version !== undefined) schemaVersions.set(name, version)
-      }
-      const rest = { ...seed, schemas: {}, schemaVersions }
+      await updates.apply(schemas, Object.values(without(topics, filled)).some(needsSchema))
+      const rest = { ...seed, schemas: {}, schemaVersions: updates.versions }
       return [...warnings, ...(await this.#apply(rest, filled))].map(locate)
     } catch (error) {
       // A record may be invalid only because its schema was rejected.

@@ -11,7 +11,8 @@ import type { SchemaRegistry } from '../../schema-registry/registry.js'
 import { RegistryError } from '../../schema-registry/registry-error.js'
 import { type SubjectSeed, schemaContent } from './schema-seed.js'
 import type { TopicSeed } from './seed.js'
-import { registerSubjects, type SeedVersions } from './subject-registration.js'
+import { registerSubjects } from './subject-registration.js'
+import type { SeedVersions } from './subject-updates.js'
 
 /** A subject's latest schema. It has no id until the seed has registered it. */
 type PlannedSchema = SchemaContent & { readonly id?: number }

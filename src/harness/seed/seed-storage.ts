@@ -66,7 +66,9 @@ export const directoryOf = (path: string): string => path.replace(/[^/\\]*$/, ''
 export function pathIn(directory: string, path: string): string {
   const isAbsolute = /^([a-z]:)?[/\\]/i.test(path)
   const steps: string[] = []
-  for (const step of (isAbsolute ? path : directory + path).split(/[/\\]/)) {
+  // Repeated separators have a meaning only at the start, in a UNC path.
+  const whole = (isAbsolute ? path : directory + path).replace(/(?<=[^/\\])[/\\]+/g, '/')
+  for (const step of whole.split(/[/\\]/)) {
     const hasParent = Boolean(steps.at(-1)) && steps.at(-1) !== '..'
     if (step === '..' && hasParent) steps.pop()
     else if (step !== '.') steps.push(step)

@@ -5,6 +5,7 @@ import { runCommand } from '../../../src/cli/commands/run.js'
 import { ControlClient } from '../../../src/cli/control/client.js'
 import { SeedUploads } from '../../../src/harness/control/routes/seed-uploads.js'
 import { loadSeed } from '../../../src/harness/seed/seed-file.js'
+import { pathIn } from '../../../src/harness/seed/seed-storage.js'
 import { type RunningBroker, startBroker } from '../../../src/index.js'
 import { RemoteSchemas } from '../../../src/schema-registry/remote-schemas.js'
 import { assertMatch } from '../../support/assert-match.js'
@@ -127,6 +128,40 @@ t.test('after a reverted edit, records use the schemas of the files', async (t) 
   t.strictSame(await registryOf(broker).versions('order', {}), [1, 2])
   const [order] = await broker.topic('new').records()
   t.equal(order?.valueBytes?.toString('hex'), '000000000202')
+})
+
+t.test("an unchanged seed leaves a client's schemas and compatibility level", async (t) => {
+  const restart = restarter(t)
+  const seed =
+    'schemas: { money: { compatibility: FULL, versions: [{ schema: avro/money.avsc }] } }'
+  let { broker } = await restart({ ...AVRO, 'seed.yaml': seed })
+  const call = async (method: string, path: string, body?: object) => {
+    const headers = { 'content-type': 'application/json' }
+    const request = { method, headers, body: body ? JSON.stringify(body) : null }
+    return (await fetch(`${broker.schemaRegistry!.url}${path}`, request)).json()
+  }
+  await call('PUT', '/config/money', { compatibility: 'NONE' })
+  await call('POST', '/subjects/money/versions', { schema: record('Money') })
+  for (const query of ['', '?permanent=true'])
+    await call('DELETE', `/subjects/money/versions/1${query}`)
+
+  // An earlier release has recorded no subjects.
+  const unrecorded = { 'data/samsa-seeded-subjects': '' }
+  for (const files of [{}, unrecorded, {}]) {
+    const restarted = await restart(files)
+    broker = restarted.broker
+    assertMatch(t, restarted.warnings, files === unrecorded ? [/is left unchanged/] : [])
+    t.strictSame(await call('GET', '/subjects/money/versions'), [2])
+    t.match(await call('GET', '/config/money'), { compatibilityLevel: 'NONE' })
+  }
+  const edited = await restart({ 'avro/money.avsc': `${AVRO['avro/money.avsc']}\n` })
+  assertMatch(t, edited.warnings, [/as version 3/])
+})
+
+t.test('repeated separators do not change a path', async (t) => {
+  t.equal(pathIn('.//', 'a.csv'), 'a.csv')
+  t.equal(pathIn('a//', '../b'), 'b')
+  t.equal(pathIn('//host/share/', 'a'), '//host/share/a')
 })
 
 t.test('a changed partition count is a warning whose command applies it', async (t) => {

@@ -184,6 +184,11 @@ t.test('each test meets the same states, also on a virtual clock, and reports th
   }
 })
 
+t.test('the profile ci has the transient states of strict', async (t) => {
+  await using broker = await startBroker({ profile: 'ci' })
+  t.equal(await connect(t, broker).findGroup(), 'COORDINATOR_NOT_AVAILABLE')
+})
+
 t.test('the report names only the affected topics of a request', async (t) => {
   await using broker = await startBroker({ profile: 'strict', seed })
   await connect(t, broker).send('Metadata', 12, {
