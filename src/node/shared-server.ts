@@ -6,6 +6,7 @@ import {
   producerStateConfig,
 } from '../broker/config/log-settings.js'
 import { topicSettings } from '../broker/config/topic-settings.js'
+import { MissedRemovals } from '../broker/missed-removals.js'
 import { ElectionHistory } from '../broker/replication/election-history.js'
 import type { SchemaValidator } from '../broker/schema-validator.js'
 import type { ControllerChannel } from '../controller/channel.js'
@@ -119,6 +120,7 @@ export interface ClusterLog {
   readonly logs: LogManager
   readonly quorum: MetadataQuorum
   readonly loader: MetadataLoader
+  readonly removals: MissedRemovals
   /** Shared by the node's roles. */
   readonly authorizer: Authorizer
 }
@@ -223,8 +225,9 @@ export class SharedServer {
     const logs = await this.#openLogs()
     const quorum = await this.#openQuorum(logs, controller)
     this.#mayHaveVoted = controller !== undefined
-    const loader = this.#followMetadata(quorum)
-    return { logs, quorum, loader, authorizer: this.#authorizer(quorum, loader) }
+    const removals = new MissedRemovals(this.nodeId, quorum.log.logEndOffset, this.elections)
+    const loader = this.#followMetadata(quorum, removals)
+    return { logs, quorum, loader, removals, authorizer: this.#authorizer(quorum, loader) }
   }
 
   /**
@@ -332,7 +335,7 @@ export class SharedServer {
   }
 
   /** Starts to load the metadata log and to write snapshots of it. */
-  #followMetadata({ raft, transport }: MetadataQuorum): MetadataLoader {
+  #followMetadata({ raft, transport }: MetadataQuorum, removals: MissedRemovals): MetadataLoader {
     const { clocks, logger } = this.options
     const loader = new MetadataLoader({
       keepsRemovedConfigs: this.config.current.oldRelease !== undefined,
@@ -345,6 +348,7 @@ export class SharedServer {
     loader.install({ onMetadataUpdate: (delta, image) => this.#configsChanged(delta, image) })
     loader.install(this.quotas)
     loader.install(this.elections)
+    if (this.startConfig.hasRole('broker')) loader.install(removals)
     const snapshots = new SnapshotGenerator({
       raft,
       clock: clocks.pacing,
