@@ -22,6 +22,8 @@ const UNIT_NAMES: Readonly<Record<Unit, string>> = {
   date: 'the digits of a date',
 }
 const NUMBER = /^(\d{1,19})(?:\.(\d{1,20}))?$/
+/** Epoch seconds in January 2038. Ten digits above this are more likely the milliseconds of a few weeks. */
+const MAX_PLAUSIBLE_SECONDS = 2 ** 31
 
 const inUnit = (timestampUnit: Unit): Reading => ({
   action: `read it as ${UNIT_NAMES[timestampUnit]}`,
@@ -68,11 +70,12 @@ export class TimestampColumn {
     const likely = this.#likelyUnit(text)
     if (likely === 'ms' || (likely === 's' && !/^\d{10}\b/.test(text))) return
     const problem = unclearUnit(`${at}.timestamp`, text)
-    // Ten digits are also the milliseconds of a few weeks.
-    const isAmbiguous = isFirst && !isTypical && likely !== 's'
+    const isPlausible = likely !== 's' || Number(text) < MAX_PLAUSIBLE_SECONDS
+    const isAmbiguous = isFirst && !isTypical && isPlausible
     const choices = [inUnit(likely), inUnit('ms'), AS_EVENTS]
     // As milliseconds, these are centuries away. The topic would reject them without naming the unit.
-    if (isAmbiguous && likely !== 'date') throw new ReadingError(problem, choices)
+    if (isAmbiguous && (likely === 'us' || likely === 'ns'))
+      throw new ReadingError(problem, choices)
     doubt(problem, inUnit(likely), isAmbiguous ? choices : undefined)
   }
 

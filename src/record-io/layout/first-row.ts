@@ -15,7 +15,6 @@ const KINDS: readonly (readonly [string, RegExp])[] = [
   ['JSON', /^(\{.*\}|\[.*\])$/s],
   ['boolean', /^(true|false)$/i],
   ['address', /^(\w+:\/\/|[\w.+-]+@\w)/],
-  ['path', /^\/\w/],
   ['hash', /^[\da-f-]{16,}$/i],
 ]
 /** Words that end many column names, and few values. */
@@ -44,7 +43,8 @@ export function judgeFirstRow(first: Cells, rest: readonly Cells[]): FirstRow {
   // One word is weak evidence: a column can be named after its usual value, such as `active`.
   if (data.length === 1 && isWord(data[0]!)) return 'unclear'
   const areNumbers = data.every((cell) => NUMBER.test(cell))
-  if (areNumbers && hasUnnamedIndex(first, body)) return 'unclear'
+  if (areNumbers && (hasUnnamedIndex(first, body) || hasNameAbovePaths(first, body)))
+    return 'unclear'
   // Numbers can name columns, so they alone do not outweigh another name.
   const isOutweighed = data.length > headerVotes && !areNumbers
   return headerVotes === 0 || isOutweighed ? 'data' : 'unclear'
@@ -66,6 +66,10 @@ function vote(cell: string, below: Cells): FirstRow {
 /** Tests whether only the first row starts with an empty cell, as in the files of pandas and R. */
 const hasUnnamedIndex = (first: Cells, body: readonly Cells[]): boolean =>
   first[0] === '' && body.every(([label]) => label !== '')
+
+/** Tests whether a column of paths starts with a word, as in `endpoint,200,404`. */
+const hasNameAbovePaths = (first: Cells, body: readonly Cells[]): boolean =>
+  first.some((cell, i) => /^[a-z]/i.test(cell) && most(body, (row) => /^\/\w/.test(row[i] ?? '')))
 
 /** Tests whether a row's numbers form a sequence, as years, sizes, ratings and column indexes do. */
 function hasNumericLabels(first: Cells, body: readonly Cells[]): boolean {

@@ -120,6 +120,13 @@ t.test('an unclear file stops an import, and each suggestion works', async (t) =
       'null 1 @20200115',
       'null {"timestamp":"20200115","value":"1"}',
     ],
+    [
+      'x.csv',
+      'timestamp,value\n1500000000,1',
+      'null 1 @1500000000000',
+      'null 1 @1500000000',
+      'null {"timestamp":"1500000000","value":"1"}',
+    ],
     ['x.jsonl', '{"timestamp":5}', 'null {"timestamp":5}', 'null null @5'],
     ['x.jsonl', '{"a":1}\n{"a":', 'null {"a":1}'],
     ['x.avro', '{\n"type": "record"\n}', 'null {"type":"record"}'],
@@ -153,6 +160,7 @@ t.test('a seed loads an ambiguous file as 0.4.0 did, with a warning', async (t) 
     ['x.csv', 'topic,value\na/b,1', 'null 1'],
     ['x.jsonl', '{"timestamp":5}', 'null null @5'],
     ['x.jsonl', '{"value":"v","timestamp":20200115}', 'null v @20200115'],
+    ['x.jsonl', '{"value":"v","timestamp":1700000000}', 'null v @1700000000'],
   ] as const) {
     const topic = `t${topics++}`
     const warning = await seedAdvice({ topics: { [topic]: { file: file(name, content) } } })
@@ -178,7 +186,7 @@ t.test('a likely reading loads with a warning, whose suggestion works', async (t
     ['x.tsv', 'id\ttext\n1\t"a\n2\tb"', 'null {"id":"1","text":"\\"a"}'],
     ['x.csv', 'topic,value\na,1\nb,2', 'null {"topic":"a","value":"1"}'],
     ['x.jsonl', '{"key":"k","timestamp":1500000000}', 'k null @1500000000000'],
-    ['x.csv', 'timestamp,value\n1500000000,1', 'null 1 @1500000000000'],
+    ['x.csv', 'home,/\nabout,/about\nshop,/shop', 'null {"column1":"home","column2":"/"}'],
   ] as const) {
     const { warnings } = await samsa('import', 'warned', file(name, content))
     t.strictSame(await follow(warnings.join('\n')), [expected])

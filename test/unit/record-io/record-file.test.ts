@@ -38,6 +38,8 @@ t.test('unusual column names remain a header', async (t) => {
     ['customer,active', 'ann,active', 'bob,active', 'cy,inactive', 'di,active'],
     ['hotel,5,4,3,2,1', 'Ritz,80,13,2,1,0', 'Inn,9,8,7,7,2'],
     ['endpoint,200,404', '/a,10,2', '/b,7,1'],
+    ['/id,/name,/url', '1,a,/x/a', '2,b,/y/b'],
+    ['host,/var,/home', 'web,/dev/sda1,/dev/sda2', 'db,/dev/sdb1,/dev/sdb2'],
     ['id,tags|labels', '1,a|b'],
   ]) {
     const [first] = await values([header, ...rows].join('\n'))
