@@ -131,6 +131,11 @@ export class Partition {
     return this.isLeader && this.#image.replicas.length === 1
   }
 
+  /** Whether this broker is still the leader, but rejects appends because it is shutting down. */
+  get isResigning(): boolean {
+    return this.#options.isDraining() && this.isLeader && !this.isSoleReplica
+  }
+
   /** Whether the metadata log lists this node in the ISR. */
   get isInIsr(): boolean {
     return this.#image.isr.includes(this.#options.nodeId)
@@ -410,7 +415,7 @@ export class Partition {
 
   #logForAppend(acks: number): Log {
     const log = this.leaderLog()
-    if (this.#options.isDraining() && !this.isSoleReplica) {
+    if (this.isResigning) {
       throw new KafkaError(
         ErrorCode.NOT_LEADER_OR_FOLLOWER,
         `The leader of ${this.name} is shutting down`,

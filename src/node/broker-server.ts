@@ -209,14 +209,16 @@ export class BrokerServer {
   }
 
   async #drainAndLeaveCluster(): Promise<void> {
-    const { replicas, nodeId, clocks, disk } = this.services
+    const { replicas, metadata, nodeId, clocks, disk } = this.services
     const isEnabled = this.#shared.startConfig.get('controlled.shutdown.enable')
     // Logs in memory have no stray copies, and a simulated kill has closed the lifecycle.
     if (!isEnabled || disk.isMemoryStore || this.lifecycle.isClosed) return this.#leaveCluster()
-    const drain = new ReplicationDrain(replicas, nodeId, clocks.pacing)
+    const brokers = connectToBrokers(this.#shared, metadata, 'shutdown')
+    const drain = new ReplicationDrain(replicas, brokers, nodeId, clocks.pacing)
     await drain.finishLeading()
     await this.#leaveCluster()
     await drain.finishFollowing()
+    brokers.close()
   }
 
   /** Stops heartbeats. Without a controlled shutdown, leadership moves only when the session expires. */

@@ -412,6 +412,13 @@ class Produce {
       if (acks !== -1) return done(null)
       this.services.replicas.whenCommitted(partition, produced.endOffset, timeoutMs, done)
     }
+    // After an immediate error, the client would find the same leader and back off twice. A client with
+    // acks=0 does not wait, so a delay would lose more of its records.
+    if (partition.isResigning && acks !== 0) {
+      const reject = (): void => done(new KafkaError(ErrorCode.NOT_LEADER_OR_FOLLOWER))
+      this.services.replicas.whenReached(partition, () => !partition.isLeader, timeoutMs, reject)
+      return
+    }
     try {
       partition.append(batch, acks, appended, guard)
     } catch (error) {

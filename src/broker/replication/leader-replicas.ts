@@ -153,6 +153,10 @@ export class LeaderReplicas {
     return (this.#followers.get(id)?.endOffset ?? endOffset) < endOffset
   }
 
+  lastFetchMs(followerId: number): number {
+    return (this.#followers.get(followerId) ?? NEVER_FETCHED).lastFetchMs
+  }
+
   /** Returns whether the follower is in the ISR and has fetched from `endOffset`. */
   isInSyncAt(followerId: number, endOffset: number): boolean {
     return (

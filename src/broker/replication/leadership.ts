@@ -103,6 +103,10 @@ export class Leadership implements IsrOwner {
     return this.#replicas.isBehind(id, this.#replica.log.nextOffset)
   }
 
+  hasFetchedWithin(followerId: number, periodMs: number): boolean {
+    return this.#options.clock.monotonicMs() - this.#replicas.lastFetchMs(followerId) < periodMs
+  }
+
   isInSync(followerId: number): boolean {
     return this.#replicas.isr.includes(followerId)
   }

@@ -1,19 +1,34 @@
+import { LATEST_VERSION, type RequestClient } from '../../client/node-client.js'
 import { type Clock, pause } from '../../env/time/clock.js'
 import { NO_LEADER } from '../../metadata/topic.js'
+import { ListOffsetsRequest, ListOffsetsResponse } from '../../protocol/schema/list-offsets.js'
+import { MetadataRequest, MetadataResponse } from '../../protocol/schema/metadata.js'
+import { partitionName } from '../../protocol/topic-partition.js'
+import { groupBy } from '../../util/group-by.js'
+import type { OtherBrokers } from '../cluster/other-brokers.js'
 import type { Partition } from '../partition.js'
 import type { ReplicaManager } from '../replica-manager.js'
 
 /** Maximum time in ms for each of the two waits. */
 const MAX_WAIT_MS = 1000
 const POLL_MS = 5
+const LATEST_TIMESTAMP = -1n
 
 /**
  * Finishes replication around a controlled shutdown, so that the replicas that can be elected are equal. If the
  * whole cluster stops, the next start then has no unreplicated records to set aside.
  */
 export class ReplicationDrain {
+  /** The local log end offsets when the drain started, by partition name. */
+  readonly #initialEndOffsets = new Map<string, number>()
+  /** The leaders' log end offsets after they learned of the shutdown, by partition name. */
+  readonly #leaderEndOffsets = new Map<string, number>()
+  /** The leaders with a query in flight or a failed query. */
+  readonly #queriedLeaders = new Set<number>()
+
   constructor(
     private readonly replicas: ReplicaManager,
+    private readonly brokers: OtherBrokers,
     private readonly nodeId: number,
     private readonly clock: Clock,
   ) {}
@@ -21,26 +36,78 @@ export class ReplicationDrain {
   /** Rejects further appends, and waits for the followers. Call it before leadership moves. */
   finishLeading(): Promise<void> {
     this.replicas.isDraining = true
-    return this.#waitWhileAny(hasUnreplicatedRecords)
+    for (const { name, log } of this.replicas.onlinePartitions()) {
+      this.#initialEndOffsets.set(name, log.nextOffset)
+    }
+    return this.#waitWhile(() => this.replicas.onlinePartitions().some(hasUnreplicatedRecords))
   }
 
   /**
-   * Waits while this broker follows a partition that it is still eligible to lead. The leader accepts records
-   * until it learns that the ISR has become too small.
+   * Waits while this broker follows a busy partition that it is still eligible to lead. The leader accepts records
+   * until it learns that the ISR has become too small, and its log end offset omits the writes in flight.
    */
   finishFollowing(): Promise<void> {
-    return this.#waitWhileAny(({ isLeader, image, log }) => {
-      if (isLeader || image.leader === NO_LEADER || log.nextOffset === 0) return false
-      return image.isr.includes(this.nodeId) || image.elr.includes(this.nodeId)
+    return this.#waitWhile(() => {
+      const followed = this.replicas.onlinePartitions().filter((each) => this.#isElectable(each))
+      const unknown = followed.filter(({ name }) => !this.#leaderEndOffsets.has(name))
+      for (const [leaderId, partitions] of groupBy(unknown, ({ leader }) => leader)) {
+        this.#startQuery(leaderId, partitions)
+      }
+      return unknown.length > 0 || followed.some((each) => this.#isBusy(each))
     })
   }
 
-  async #waitWhileAny(isPending: (partition: Partition) => boolean): Promise<void> {
-    const { clock, replicas } = this
-    const deadlineMs = clock.monotonicMs() + MAX_WAIT_MS
-    while (clock.monotonicMs() < deadlineMs && replicas.onlinePartitions().some(isPending)) {
-      await pause(clock, POLL_MS)
+  #isElectable({ isLeader, image, log }: Partition): boolean {
+    if (isLeader || image.leader === NO_LEADER || log.nextOffset === 0) return false
+    return image.isr.includes(this.nodeId) || image.elr.includes(this.nodeId)
+  }
+
+  #isBusy({ name }: Partition): boolean {
+    return this.#leaderEndOffsets.get(name) !== this.#initialEndOffsets.get(name)
+  }
+
+  /** Queries in the background, so that an unresponsive leader cannot extend the wait. */
+  #startQuery(leaderId: number, partitions: readonly Partition[]): void {
+    const leader = this.brokers.to(leaderId)
+    if (leader === undefined || this.#queriedLeaders.has(leaderId)) return
+    this.#queriedLeaders.add(leaderId)
+    this.#queryEndOffsets(leader, partitions).then(
+      () => this.#queriedLeaders.delete(leaderId),
+      // Without a result, the wait lasts until the leader changes or the timeout expires.
+      () => {},
+    )
+  }
+
+  async #queryEndOffsets(leader: RequestClient, partitions: readonly Partition[]): Promise<void> {
+    const { brokers } = await leader.send(MetadataRequest, MetadataResponse, LATEST_VERSION, {
+      topics: [],
+    })
+    // The leader lists this broker until it has applied the shutdown.
+    if (brokers.some(({ nodeId }) => nodeId === this.nodeId)) return
+    const topics = [...groupBy(partitions, ({ topic }) => topic)].map(([name, ofTopic]) => ({
+      name,
+      partitions: ofTopic.map(({ partition, leaderEpoch }) => ({
+        partitionIndex: partition,
+        currentLeaderEpoch: leaderEpoch,
+        timestamp: LATEST_TIMESTAMP,
+      })),
+    }))
+    const response = await leader.send(ListOffsetsRequest, ListOffsetsResponse, LATEST_VERSION, {
+      replicaId: this.nodeId,
+      isolationLevel: 0,
+      topics,
+    })
+    for (const { name: topic, partitions: results } of response.topics) {
+      for (const { partitionIndex: partition, offset } of results) {
+        if (offset >= 0) this.#leaderEndOffsets.set(partitionName({ topic, partition }), offset)
+      }
     }
+  }
+
+  async #waitWhile(isPending: () => boolean): Promise<void> {
+    const { clock } = this
+    const deadlineMs = clock.monotonicMs() + MAX_WAIT_MS
+    while (clock.monotonicMs() < deadlineMs && isPending()) await pause(clock, POLL_MS)
   }
 }
 
@@ -48,5 +115,12 @@ function hasUnreplicatedRecords(partition: Partition): boolean {
   const { isLeader, image, log } = partition
   if (!isLeader || log.highWatermark === log.nextOffset) return false
   // Below `min.insync.replicas`, the high watermark does not advance.
-  return [...image.isr, ...image.elr].some((id) => partition.leadership.isBehind(id))
+  const { leadership } = partition
+  if (image.isr.some((id) => leadership.isBehind(id))) return true
+  // Inherited records were drained by the previous leader when it stopped.
+  if (log.nextOffset === leadership.epochStartOffset) return false
+  // An eligible replica outside the ISR is either draining or has stopped.
+  return image.elr.some(
+    (id) => leadership.isBehind(id) && leadership.hasFetchedWithin(id, MAX_WAIT_MS),
+  )
 }
