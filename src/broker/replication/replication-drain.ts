@@ -9,8 +9,10 @@ import type { OtherBrokers } from '../cluster/other-brokers.js'
 import type { Partition } from '../partition.js'
 import type { ReplicaManager } from '../replica-manager.js'
 
-/** Maximum time in ms for each of the two waits. */
-const MAX_WAIT_MS = 1000
+/** Maximum wait in ms before leadership moves. It spans a follower's default backoff and long poll. */
+const MAX_LEADING_MS = 2000
+/** Maximum wait in ms after the controlled shutdown. */
+const MAX_FOLLOWING_MS = 1000
 const POLL_MS = 5
 const LATEST_TIMESTAMP = -1n
 
@@ -39,7 +41,25 @@ export class ReplicationDrain {
     for (const { name, log } of this.replicas.onlinePartitions()) {
       this.#initialEndOffsets.set(name, log.nextOffset)
     }
-    return this.#waitWhile(() => this.replicas.onlinePartitions().some(hasUnreplicatedRecords))
+    return this.#waitWhile(
+      MAX_LEADING_MS,
+      () =>
+        this.replicas.onlinePartitions().some(hasUnreplicatedRecords) || this.#mayNeedTruncation(),
+    )
+  }
+
+  /**
+   * Returns whether a follower with uncommitted records has not reached its new leader yet. It can discard a
+   * diverged tail now, but would have to set it aside after a restart.
+   */
+  #mayNeedTruncation(): boolean {
+    const fetching = new Set([...this.replicas.lags()].map(({ partition }) => partition.name))
+    return this.replicas
+      .onlinePartitions()
+      .some(
+        ({ name, isLeader, isInIsr, log }) =>
+          isInIsr && !isLeader && log.highWatermark < log.nextOffset && !fetching.has(name),
+      )
   }
 
   /**
@@ -47,7 +67,7 @@ export class ReplicationDrain {
    * until it learns that the ISR has become too small, and its log end offset omits the writes in flight.
    */
   finishFollowing(): Promise<void> {
-    return this.#waitWhile(() => {
+    return this.#waitWhile(MAX_FOLLOWING_MS, () => {
       const followed = this.replicas.onlinePartitions().filter((each) => this.#isElectable(each))
       const unknown = followed.filter(({ name }) => !this.#leaderEndOffsets.has(name))
       for (const [leaderId, partitions] of groupBy(unknown, ({ leader }) => leader)) {
@@ -104,23 +124,24 @@ export class ReplicationDrain {
     }
   }
 
-  async #waitWhile(isPending: () => boolean): Promise<void> {
+  async #waitWhile(timeoutMs: number, isPending: () => boolean): Promise<void> {
     const { clock } = this
-    const deadlineMs = clock.monotonicMs() + MAX_WAIT_MS
+    const deadlineMs = clock.monotonicMs() + timeoutMs
     while (clock.monotonicMs() < deadlineMs && isPending()) await pause(clock, POLL_MS)
   }
 }
 
 function hasUnreplicatedRecords(partition: Partition): boolean {
   const { isLeader, image, log } = partition
-  if (!isLeader || log.highWatermark === log.nextOffset) return false
-  // Below `min.insync.replicas`, the high watermark does not advance.
+  if (!isLeader || log.nextOffset === 0) return false
   const { leadership } = partition
+  // This includes a follower that has not fetched in this epoch, and may have to truncate.
   if (image.isr.some((id) => leadership.isBehind(id))) return true
+  if (log.highWatermark === log.nextOffset) return false
   // Inherited records were drained by the previous leader when it stopped.
   if (log.nextOffset === leadership.epochStartOffset) return false
   // An eligible replica outside the ISR is either draining or has stopped.
   return image.elr.some(
-    (id) => leadership.isBehind(id) && leadership.hasFetchedWithin(id, MAX_WAIT_MS),
+    (id) => leadership.isBehind(id) && leadership.hasFetchedWithin(id, MAX_FOLLOWING_MS),
   )
 }

@@ -60,12 +60,17 @@ export class TruncationGuard {
   truncateTo(partition: Partition, offset: number): Promise<void> {
     return partition.truncateLog((log, done) => {
       const from = Math.max(offset, log.logStartOffset)
-      // The high watermark can only prove a commit. It lags, especially after a crash.
-      if (from < log.highWatermark || !this.#isLeaderTrusted(partition, from)) {
-        this.#setAside(partition, log, from)
-      }
+      if (this.#mayLoseCommitted(partition, from)) this.#setAside(partition, log, from)
       log.truncateTo(offset, done)
     })
+  }
+
+  #mayLoseCommitted(partition: Partition, from: number): boolean {
+    const { log } = partition
+    // A leader that has copied a compacted log lacks the epochs of its removed records, although they were committed.
+    if (log.config.compact && this.#isLeaderTrusted(partition, log.nextOffset - 1)) return false
+    // The high watermark can only prove a commit. It lags, especially after a crash.
+    return from < log.highWatermark || !this.#isLeaderTrusted(partition, from)
   }
 
   /** Returns whether the leader must have received the record at `offset` if that was ever committed. */

@@ -108,3 +108,9 @@ t.test('a client retries a replica whose disk was replaced before any I/O error'
 t.test('the log of a replica that cannot be opened follows its topic config', (t) =>
   t.resolves(simulateCluster(10162)),
 )
+
+t.test('a leader with a copy of a compacted log causes no stray log', (t) =>
+  t.resolves(simulateCluster(10418)),
+)
+
+t.test('a former leader truncates before it stops', (t) => t.resolves(simulateCluster(4010067)))

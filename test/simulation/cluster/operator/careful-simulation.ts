@@ -147,6 +147,8 @@ export class CarefulSimulation {
     const holders = this.#brokers.filter((machine) => pathOfLog(machine, `${RECREATED}-0`))
     const slow = client.pick(holders)
     const { behaviour } = slow.disk
+    // A slow controller can fence every replica, which the metadata cannot distinguish from a crash.
+    this.#hasCrashed = true
     slow.disk.behaviour = { slowestMs: client.pick([2, 500]), failure: 0 }
     await client.requestAny(DeleteTopicsRequest, DeleteTopicsResponse, {
       topics: [{ name: RECREATED, topicId: ZERO_UUID }],
@@ -154,7 +156,6 @@ export class CarefulSimulation {
       timeoutMs: 1_000,
     })
     await this.#createUnusedTopic()
-    this.#hasCrashed = true
     for (const machine of this.cluster.machines) machine.kill()
     slow.disk.behaviour = behaviour
   }
