@@ -12,7 +12,8 @@ write_files() {
   ln -s "$DIST" dist
   cp "$ROOT"/examples/explore-kafkajs/{service.js,check.js,seed.yaml} .
   echo 'staging=kafka1:9092,kafka2:9092' > ~/.config/samsa/brokers.properties
-  echo 'seed: shop.yaml' > shop.config.yaml
+  mkdir -p examples/project-file
+  echo 'seed: ../../shop.yaml' > examples/project-file/samsa.config.yaml
   echo 'alice=secret' > users.properties
   printf 'key,value\na,tea\n' > orders.csv
   echo '{"value": "tea"}' > orders.jsonl
