@@ -56,7 +56,7 @@ t.test('docs/cli.md covers every command and option, with valid examples', async
 })
 
 /** Commands that need no running broker. Other tests run them. */
-const STANDALONE_COMMANDS = ['explore', 'playground', 'lab', 'decode', 'tap', 'format']
+const STANDALONE_COMMANDS = ['init', 'explore', 'playground', 'lab', 'decode', 'tap', 'format']
 
 /** The error for valid arguments when no broker is available. */
 const NO_BROKER_ERROR = /^no control API specified|^no address|^no broker is running/
