@@ -661,7 +661,7 @@ const soak = [
  *
  * - `files`, `without`: folders or test files in test/ to include and to exclude.
  * - `weight`: the number of cores to reserve (default: 1). On two cores, parts with a total of 3 run
- *   together. Use 2 for a browser, a Maven build or many busy processes, and 0.5 for a part that mostly waits.
+ *   together. Use 2 for a browser, a Maven build or many busy processes.
  * - `tools`: the external tools that it needs. Apache Kafka is the previous release (`kafka`), unless
  *   they include `latest kafka`.
  * - `sandbox`: runs in `test/support/sandbox.sh`, where the default ports are free.

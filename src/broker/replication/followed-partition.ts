@@ -120,6 +120,8 @@ export class FollowedPartition {
 
   #fetchOffset(): number {
     const { log } = this.partition
+    // The previous leader's records are still being written. The log end offset would hide their divergence.
+    if (log.logEndOffset < log.nextOffset) return AFTER_ANY_LOG
     if (!this.guard.needsComparison(this.partition)) return log.logEndOffset
     return this.#isTruncated ? log.lastBatchOffset() : AFTER_ANY_LOG
   }

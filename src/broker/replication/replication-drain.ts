@@ -77,8 +77,8 @@ export class ReplicationDrain {
     })
   }
 
-  #isElectable({ isLeader, image, log }: Partition): boolean {
-    if (isLeader || image.leader === NO_LEADER || log.nextOffset === 0) return false
+  #isElectable({ isLeader, image }: Partition): boolean {
+    if (isLeader || image.leader === NO_LEADER) return false
     return image.isr.includes(this.nodeId) || image.elr.includes(this.nodeId)
   }
 

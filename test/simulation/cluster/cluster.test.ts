@@ -114,3 +114,11 @@ t.test('a leader with a copy of a compacted log causes no stray log', (t) =>
 )
 
 t.test('a former leader truncates before it stops', (t) => t.resolves(simulateCluster(4010067)))
+
+t.test('a follower with a write in flight does not join the ISR of a new leader', (t) =>
+  t.resolves(simulateCluster(20463)),
+)
+
+t.test('a follower with an empty log finishes replication before it stops', (t) =>
+  t.resolves(simulateCluster(4000220)),
+)
