@@ -88,7 +88,7 @@ export class LazyConnections implements Connections {
       const brokers = await ClusterClient.connect(addresses, options)
       return new KafkaOperations(brokers, options.clock)
     } catch (error) {
-      const hint = unreachableHint(text)
+      const hint = unreachableHint(text, this.option('bootstrap') !== undefined)
       if (!(error instanceof UnreachableError) || hint === undefined) throw error
       throw new UnreachableError(`${error.message}; ${hint}`, { cause: error })
     }
@@ -126,9 +126,13 @@ export class LazyConnections implements Connections {
   }
 }
 
-/** Suggests a fix for an unreachable bootstrap address. */
-function unreachableHint(bootstrap: string): string | undefined {
+/**
+ * Suggests a fix for an unreachable bootstrap address.
+ * @param isGiven whether an option has specified it, which need not be `--bootstrap`
+ */
+export function unreachableHint(bootstrap: string, isGiven: boolean): string | undefined {
   if (bootstrap === DEFAULT_ADDRESS) {
+    if (isGiven) return 'start a broker with samsa start'
     return 'start a broker with samsa start, or specify one with --bootstrap HOST:PORT'
   }
   return /^[a-z][\w-]*$/i.test(bootstrap) ? `no such alias in ${ALIAS_FILE}` : undefined

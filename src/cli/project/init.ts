@@ -99,10 +99,6 @@ async function readTopics({ has, value, environment }: CommandContext): Promise<
     throw new Error(
       `--topics ${value('topics')} matches no topic. It is a regular expression for the whole name, such as 'shop.*'`,
     )
-  } catch (error) {
-    // The shared connection code names the option of the other commands.
-    if (error instanceof Error) error.message = error.message.replaceAll('--bootstrap', '--from')
-    throw error
   } finally {
     await source.close()
   }

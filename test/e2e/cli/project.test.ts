@@ -69,11 +69,6 @@ t.test('schemas without a registry, and an import without a reference, get advic
   )
 })
 
-t.test('samsa init names its own option if the source is unreachable', async (t) => {
-  const { stderr } = await samsa(t, directoryWith(t, {}), 'init', '--from', `${await freePort()}`)
-  t.match(stderr, /specify one with --from HOST:PORT/)
-})
-
 for (const cluster of ['', 'brokers: 2\nracks: [a, b]']) {
   t.test(`users and ACLs apply to ${cluster ? 'a cluster' : 'one broker'}`, async (t) => {
     const access =
