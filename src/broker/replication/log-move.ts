@@ -170,6 +170,7 @@ export class LogMove {
       const untilMs = options.clock.monotonicMs() + MAX_PAUSE_MS
       while (!this.#isCancelled && options.clock.monotonicMs() < untilMs) {
         if (await this.#copyMore()) continue
+        if (partition.log.config.compact) this.#copyEpochs()
         await completed((done) => copy.flush(done))
         const { log } = partition
         const isReady = log.isQuiet && copy.isQuiet && copy.nextOffset === log.nextOffset
@@ -183,6 +184,21 @@ export class LogMove {
       return false
     } finally {
       resume()
+    }
+  }
+
+  /**
+   * Restores the epochs of the records that compaction has removed. Without them, this replica would tell a
+   * returning follower that its committed records have diverged.
+   */
+  #copyEpochs(): void {
+    const { log } = this.partition
+    let offset = log.logStartOffset
+    while (offset < Math.min(this.copy.nextOffset, log.logEndOffset)) {
+      const epoch = log.epochForOffset(offset)
+      if (epoch === undefined) return
+      this.copy.assignEpochStartOffset(epoch, offset)
+      offset = log.endOffsetForEpoch(epoch).endOffset
     }
   }
 

@@ -122,3 +122,5 @@ t.test('a follower with a write in flight does not join the ISR of a new leader'
 t.test('a follower with an empty log finishes replication before it stops', (t) =>
   t.resolves(simulateCluster(4000220)),
 )
+
+t.test('a moved compacted log keeps its leader epochs', (t) => t.resolves(simulateCluster(30381)))
