@@ -19,14 +19,14 @@ import { buildExecutable } from './release/cached-executable.mjs'
 import { goKitFiles } from './release/go.mjs'
 import { containerEngine, makeImage } from './release/image.mjs'
 import { compileJava, makeJar, makeSpringJar } from './release/java.mjs'
-import { addMavenExecutable, addMavenKits } from './release/maven.mjs'
+import { addMavenExecutable, addMavenKits, mavenFiles } from './release/maven.mjs'
 import { executableName, platforms } from './release/platforms.mjs'
 import { makeWheel } from './release/python.mjs'
 import { releaseNotes, version } from './release/version.mjs'
 import { zip } from './release/zip.mjs'
 
 /** The products that contain a platform's executable, and those that do not. */
-const NATIVE = ['executable', 'python', 'java', 'maven']
+const NATIVE = ['executable', 'python', 'java', 'maven', 'maven-zip']
 const PORTABLE = ['npm', 'spring', 'go', 'playground', 'image']
 
 const root = resolve(import.meta.dirname, '..')
@@ -51,6 +51,7 @@ function check(names, known) {
 
 const known = [...NATIVE, ...PORTABLE]
 const products = new Set(check(positionals.length > 0 ? positionals : known, known))
+if (products.has('maven-zip')) products.add('maven')
 if (values.tag !== undefined) releaseNotes(values.tag)
 const out = resolve(values.out)
 const repository = join(out, 'maven')
@@ -130,6 +131,7 @@ try {
     addMavenKits(repository, { java, spring })
     console.log(`${repository} (Maven repository)`)
   }
+  if (products.has('maven-zip')) writeArchive('maven', mavenFiles(repository))
   if (products.has('go')) writeArchive('go', goKitFiles({ root, version }))
   if (products.has('playground')) {
     const site = Object.entries(await bundlePlayground(root))

@@ -29,7 +29,7 @@ jobs:
           distribution: temurin
           java-version: 17
       - run: npm ci
-      - run: npm run release -- ${TAG:+--tag "$TAG"} npm executable python java spring go playground
+      - run: npm run release -- ${TAG:+--tag "$TAG"} npm executable python java spring maven-zip go playground
         env:
           TAG: ${{ github.ref_type == 'tag' && github.ref_name || '' }}
       - name: Install the wheel
@@ -40,7 +40,7 @@ jobs:
       - uses: actions/upload-artifact@v7
         with:
           name: files
-          path: release
+          path: release/samsa*
           if-no-files-found: error
       - run: unzip release/samsa-playground-*.zip -d site
       - uses: actions/upload-pages-artifact@v5

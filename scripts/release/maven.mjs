@@ -1,6 +1,6 @@
 // Writes a Maven repository that can be served as files. Versions and platforms that it already has are kept.
 import { createHash } from 'node:crypto'
-import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ARTIFACTS, executableEntries } from './java.mjs'
 import { platforms } from './platforms.mjs'
@@ -83,4 +83,15 @@ export function addMavenKits(repository, { java, spring }) {
   // In a git repository, converted line ends would invalidate the checksums, and many projects ignore jars.
   writeFileSync(join(repository, 'samsa/.gitattributes'), '* -text\n')
   writeFileSync(join(repository, 'samsa/.gitignore'), '!*.jar\n')
+}
+
+/** Returns the repository's files as archive entries in the folder `maven`. */
+export function mavenFiles(repository) {
+  return readdirSync(repository, { recursive: true, encoding: 'utf8' })
+    .filter((path) => statSync(join(repository, path)).isFile())
+    .sort()
+    .map((path) => ({
+      name: `maven/${path.replaceAll('\\', '/')}`,
+      content: readFileSync(join(repository, path)),
+    }))
 }

@@ -16,6 +16,7 @@ const CHECKSUMS = 'SHA256SUMS'
 const FILES = [
   `samsa-${version}.tgz`,
   `samsa-go-${version}.zip`,
+  `samsa-maven-${version}.zip`,
   `samsa-playground-${version}.zip`,
   `samsa-spring-kafka-${version}.jar`,
   `samsa-licenses-${version}.zip`,

@@ -42,13 +42,19 @@ class ShopTest {
 `,
 })
 await released('executable')
-const options = `--platform ${HERE} --platform ${OTHER} --out '${project}/third_party'`
-await shell('.', `node scripts/release.mjs maven ${options}`)
+const out = temporaryDirectory(t)
+const options = `--platform ${HERE} --platform ${OTHER} --out '${out}'`
+await shell('.', `node scripts/release.mjs maven-zip ${options}`)
+await shell(project, `mkdir third_party && cd third_party && jar xf '${out}'/samsa-maven-*.zip`)
 const clone = await cloneOf(t, project)
 // The user's local repository may have the jar of npm run kit.
 const local = temporaryDirectory(t)
 const mvn = `mvn -q -B --strict-checksums -Dmaven.repo.local='${local}' test`
 const failures = (tests: readonly ReportedTest[]) => tests.map(({ failure }) => failure)
+
+t.test('the clone has every file of the repository', async (t) => {
+  t.match(await tryShell(clone, `diff -r third_party/maven '${out}/maven'`), { code: 0 })
+})
 
 t.test("Maven downloads only its platform's executable", async (t) => {
   await shell(clone, mvn)

@@ -20,7 +20,7 @@ const WHEEL_TAGS = [
 const FILES = [
   `samsa-${version}.tgz`,
   `samsa-spring-kafka-${version}.jar`,
-  ...['go', 'playground', 'licenses'].map((name) => `samsa-${name}-${version}.zip`),
+  ...['go', 'maven', 'playground', 'licenses'].map((name) => `samsa-${name}-${version}.zip`),
   ...PLATFORMS.map((name) => `samsa-${version}-${name}${name === 'win32-x64' ? '.exe' : ''}`),
   ...PLATFORMS.map((name) => `samsa-junit-${version}-${name}.jar`),
   ...WHEEL_TAGS.map((name) => `samsa_kafka-${pythonVersion(version)}-py3-none-${name}.whl`),
