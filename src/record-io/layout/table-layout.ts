@@ -37,8 +37,8 @@ const splitAt = (delimiter: string): Reading => ({
 })
 
 export interface TableLayout extends RowOptions {
-  /** The delimiters that a space follows. It is set only if no header row names the columns. */
-  readonly padding?: 'all' | 'some' | 'none' | undefined
+  /** Whether a space follows a delimiter, although no header row names the columns. */
+  readonly hasPadding?: boolean | undefined
 }
 
 /** Completes the options of a table. @throws ReadingError */
@@ -56,23 +56,20 @@ export function tableLayout(sample: Sample, given: RowOptions, doubt: Doubt): Ta
   return {
     ...options,
     firstRow,
-    padding: columns || firstRow === 'data' ? paddingOf(sample, delimiter) : undefined,
+    hasPadding: columns || firstRow === 'data' ? hasPadding(sample, delimiter) : undefined,
     rows: given.rows ?? (isEvent ? 'events' : kindOfRecords(names, doubt)),
   }
 }
 
-function paddingOf({ lines }: Sample, delimiter: string): TableLayout['padding'] {
+function hasPadding({ lines }: Sample, delimiter: string): boolean {
   // A tab already separates cells visibly, so a space after it is data.
-  if (delimiter === '\t') return 'none'
+  if (delimiter === '\t') return false
   const unquoted = lines
     .join('\n')
     .replace(DELIMITER_LINE, '')
     .replace(/"[^"]*"/g, '""')
   const cells = unquoted.split('\n').flatMap((line) => line.split(delimiter).slice(1))
-  const filled = cells.filter((cell) => cell.trim() !== '')
-  const padded = filled.filter((cell) => /^\s/.test(cell))
-  if (padded.length === 0) return 'none'
-  return padded.length === filled.length ? 'all' : 'some'
+  return cells.some((cell) => /^\s+\S/.test(cell))
 }
 
 /** Returns the ways to read a text of unknown format as a table. */

@@ -17,7 +17,7 @@ const COLUMNS = ['topic', 'partition', 'key', 'value', 'timestamp'] as const
 /** Prefix of columns that hold record headers: `header.trace-id`. */
 const HEADER_COLUMN = 'header.'
 const PADDING_WARNING =
-  'Only some cells start with a space, so all spaces are stored. To remove them, name the columns in a header row with a space after each delimiter'
+  'The spaces after the delimiters are stored. To remove them, name the columns only in a header row with a space after each delimiter'
 
 /**
  * Parses a table with one record or event per row.
@@ -124,10 +124,9 @@ function eventParser(header: Row, topic: string, options: TableLayout): RowParse
         ])
   const duplicate = names.find((name, i) => name !== '' && names.indexOf(name) < i)
   if (duplicate) throw refusal(`duplicate column ${duplicate}`)
-  // Spaces are data (RFC 4180), unless the header row or all delimiters show that they are layout.
-  const isPadded =
-    options.padding === 'all' || header.untrimmed.some((name, i) => name !== names[i])
-  const warnings = options.padding === 'some' ? [PADDING_WARNING] : undefined
+  // Spaces are data (RFC 4180), unless the header row shows that they are layout.
+  const isPadded = header.untrimmed.some((name, i) => name !== names[i])
+  const warnings = options.hasPadding ? [PADDING_WARNING] : undefined
   const events = new EventConverter(options)
   const named = [...names.keys()].filter((i) => names[i] !== '')
   const unnamed = [...names.keys()].filter((i) => i > 0 && names[i] === '')

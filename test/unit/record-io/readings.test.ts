@@ -88,13 +88,10 @@ t.test('a null marker is applied or rejected, but never ignored', async (t) => {
   )
 })
 
-t.test('padding and trailing delimiters mean the same without a header row', async (t) => {
+t.test('trailing delimiters mean the same without a header row', async (t) => {
   for (const [header, body] of [
-    ['id, name, team', '1, Ada, North\n2, Bo, South'],
-    ['id, name, team', '1, "Ada,L", North\n2, Bo,'],
     ['id,name,team', '1,"Ada, L",North\n2," Bo",South'],
     ['id|name|team|', '1|Ada|North|\n2|Bo|South|'],
-    ['id | name | team | ', '1 | Ada | North | \n2 | Bo | South | '],
     ['id;name;team;;', '1;Ada;;;\n2;Bo;South;;'],
   ] as const) {
     t.strictSame(
@@ -106,12 +103,13 @@ t.test('padding and trailing delimiters mean the same without a header row', asy
   await t.rejects(read('t', '1|a|c|', { columns: 'x,y' }), /4 cells, but 2 columns/)
 })
 
-t.test('partial padding is stored, with a warning', async (t) => {
-  const body = '1, Ada\n2,Bo'
-  const { pairs, warnings } = await read('t.csv', body, { columns: 'id,name', keyField: 'name' })
-  t.equal(pairs[0]![0], ' Ada')
-  assertMatch(t, warnings, [/header row with a space after each delimiter/])
-  t.equal((await read('t.csv', `id, name\n${body}`, { keyField: 'name' })).pairs[0]![0], 'Ada')
+t.test('padding is stored with a warning, unless a header row has it too', async (t) => {
+  for (const body of ['1, Ada\n2,Bo', '1, Ada\n2, Bo']) {
+    const { pairs, warnings } = await read('t.csv', body, { columns: 'id,name', keyField: 'name' })
+    t.strictSame(pairs[0], [' Ada', '{"id":"1","name":" Ada"}'])
+    assertMatch(t, warnings, [/header row with a space after each delimiter/])
+    t.equal((await read('t.csv', `id, name\n${body}`, { keyField: 'name' })).pairs[0]![0], 'Ada')
+  }
 })
 
 t.test('one cell that ends in a column word does not prove a header', async (t) => {
