@@ -13,6 +13,7 @@ import {
   sizeBound,
 } from './produce-records.js'
 import { describeTarget, type ImportTopic, RecordImport } from './record-import.js'
+import { RoundRobin, withoutRoundRobin } from './round-robin.js'
 import type { ValidationOptions } from './topic-validation.js'
 import { type ResumeAdvice, WriteProgress } from './write-progress.js'
 
@@ -106,12 +107,17 @@ export class RecordResend {
     for (const { topic } of to === undefined ? this.origins : [{ topic: to }]) {
       topics.set(topic, await describeTarget(brokers, topic))
     }
-    const progress = new WriteProgress(this.sourceTopic, topics, resume)
+    const progress = new WriteProgress(this.sourceTopic, topics, withoutRoundRobin(resume))
     const restoreWarnings = await this.#restoreOriginals(brokers, to)
-    const records = this.#selected.flatMap((selected) => {
-      const { at, stored, record, origin } = selected
-      const topic = to ?? origin!.topic
-      const partition = targetPartition(selected, topic, topics.get(topic)!.partitions)
+    const routed = this.#selected.map((selected) => {
+      const topic = to ?? selected.origin!.topic
+      const { partitions } = topics.get(topic)!
+      return { ...selected, topic, partitions, fixed: fixedPartition(selected, topic, partitions) }
+    })
+    const unassigned = routed.filter(({ fixed }) => fixed === undefined)
+    const roundRobin = new RoundRobin(unassigned, resume)
+    const records = routed.flatMap(({ at, stored, record, topic, partitions, fixed }) => {
+      const partition = fixed ?? roundRobin.partitionOf(stored, partitions)
       const resent = { at, stored, topic, record: { ...record, partition } }
       return progress.unwritten({ topic, partition, records: [resent] })
     })
@@ -126,7 +132,7 @@ export class RecordResend {
       const identify = producer.identify.bind(producer)
       await input.reportingProgress(
         () => input.write({ brokers, topics, nowMs, identify, progress }),
-        advise,
+        (token) => advise(token + roundRobin.tokenSuffix),
       )
     }
     const targets =
@@ -217,17 +223,17 @@ const limitError = (): TypeError =>
     `the selection exceeds the limit of ${MAX_RECORDS} records or ${MAX_MIB} MiB: select fewer records, or use samsa export and samsa import --partition-by-key`,
   )
 
-/** Chooses a partition independently of the other records, so that a resumed resend chooses the same. */
-function targetPartition(
-  { record, origin, stored }: SelectedRecord,
+/** Returns a record's target partition, or undefined if there is a choice. */
+function fixedPartition(
+  { record, origin }: SelectedRecord,
   topic: string,
   partitions: number,
-): number {
+): number | undefined {
+  if (partitions === 1) return 0
   if (record.key !== null) return partitionForKey(record.key, partitions)
   // Without a key, only the original partition retains a record's order.
   const original = origin?.topic === topic ? (origin.partition ?? -1) : -1
-  if (original >= 0 && original < partitions) return original
-  return (stored.partition + stored.offset) % partitions
+  return original >= 0 && original < partitions ? original : undefined
 }
 
 function retryWarnings(records: readonly SourceRecord[]): string[] {

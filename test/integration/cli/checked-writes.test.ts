@@ -187,9 +187,14 @@ for (const command of ['import', 'resend']) {
     t.match(await write('expected', ...resume), /requires the target orders with 3 partitions/)
     t.match(await write('orders', '--resume=7/orders:3,0=1'), /belongs to another input/)
     t.match(await write('orders', '--resume=7/orders'), /token is invalid/)
-    await broker.topic('dlt').produce({ partition: 0, value: 'later' })
-    await write('orders', ...resume)
     await write('expected')
+    if (command === 'resend') {
+      t.match(await write('orders', ...resume, '--from=9'), /selection with 1650 records/)
+      const end = (await contentsOf(broker, 'dlt')).filter((each) => each.partition === 0).length
+      await broker.topic('dlt').produce({ partition: 0, value: 'later' })
+      await broker.topic('expected').produce({ partition: end % 3, value: 'later' })
+    }
+    await write('orders', ...resume)
     const sorted = async (topic: string) =>
       (await contentsOf(broker, topic))
         .map((each) => `${each.partition} ${each.valueBytes}`)

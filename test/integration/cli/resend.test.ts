@@ -48,6 +48,20 @@ t.test('a resend and an import by key write the same records as kafkajs', async 
   t.strictSame(await contentsOf(broker, 'imported'), expected)
 })
 
+t.test('records without a key are distributed round-robin, whatever their offsets', async (t) => {
+  const records = ['x', 'a1', 'x', 'a2', 'x', 'a3', 'x', 'a4'].map((value) => ({ value }))
+  const topics = { dlt: { records }, orders: { partitions: 2 } }
+  await using broker = await startBroker({ seed: { topics } })
+  await resend(broker, '--to', 'orders', '--search', 'a')
+  const resent = await broker.topic('orders').records()
+  t.strictSame(resent.map(({ value, partition }) => `${value} ${partition}`).sort(), [
+    'a1 0',
+    'a2 1',
+    'a3 0',
+    'a4 1',
+  ])
+})
+
 t.test('records return to their original topics, or none is written', async (t) => {
   const topics = { dlt: {}, orders: { partitions: 3 }, rides: {} }
   await using broker = await startBroker({ seed: { topics } })
