@@ -53,6 +53,12 @@ t.test('unsupported syntax is named', async (t) => {
   }
 })
 
+t.test('unsupported syntax does not reject a text that JavaScript accepts', async (t) => {
+  for (const source of ['^[\\w\\p{InGreek}]+$', '[a-z&&[^b]]*', '^\\w+\\R?$']) {
+    t.equal(new Pattern(source).test('a'), true, source)
+  }
+})
+
 t.test('generated patterns agree with ECMA-262', async () => {
   const atoms = String.raw`a B é 😀 . \. \d \D \w \W \s \S [a-c] [^a\s] [\S\n] [-a] [^] \u00a0`
   const quantifier = fc.constantFrom('', '', '*', '+', '?', '*?', '{2}', '{0,2}', '{1,}')
