@@ -24,6 +24,8 @@ export type LocalStateLookup = (group: GroupDescription) => Promise<LocalGroupSt
 export interface LocalEvidence {
   readonly histories: readonly ClientHistory[]
   readonly expiredMembers: readonly ExpiredMember[]
+  /** Whether sessions expire only when the clock is advanced. */
+  readonly isClockVirtual: boolean
   readonly localState: LocalStateLookup
 }
 
@@ -39,6 +41,7 @@ export function localEvidence(
     expiredMembers: running.each
       .flatMap(({ groups }) => [...groups.partitions.loaded()])
       .flatMap(({ machine }) => machine.connections.expired.list()),
+    isClockVirtual: running.services.clocks.logical.behindMs !== undefined,
     localState: async (group) => ({
       ...(await coordinatorState(running, deliveries, group)),
       startOffsets: startOffsets(group, history),

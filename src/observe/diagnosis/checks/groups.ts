@@ -22,18 +22,24 @@ const SETTLE_MS = 10_000
 const REJOIN_WINDOW_MS = 60_000
 /** A manual or rolling restart causes a second join of each instance. */
 const MAX_JOINS_PER_INSTANCE = 2
+const CLOCK_ADVANCED: SubjectFinding['advice'] = {
+  cause:
+    'The virtual clock was advanced beyond the session timeout, but clients send heartbeats in system time.',
+  remedy: 'Wait until the consumer has rejoined, or close it before you advance the clock.',
+}
 
 export function* groupStates({
   groups,
   traffic,
   expiredMembers = [],
+  isClockVirtual,
 }: Evidence): Iterable<SubjectFinding> {
   for (const group of groups) {
     const { groupId } = group
     const hasExpired = expiredMembers.some((each) => each.groupId === groupId)
     for (const found of diagnoseGroup(group, traffic)) {
-      if (found.rule === 'session-expired' && hasExpired) continue
-      yield about(subjectOf(found, group), found)
+      if (found.rule !== 'session-expired') yield about(subjectOf(found, group), found)
+      else if (!hasExpired) yield expiredSession(groupId, found, isClockVirtual)
     }
   }
 }
@@ -49,13 +55,27 @@ function subjectOf(
   return { kind: 'Topic', name: subscription[0]!, groups: [groupId] }
 }
 
-export function* expiredSessions({ expiredMembers = [] }: Evidence): Iterable<SubjectFinding> {
+function expiredSession(groupId: string, found: Finding, isClockVirtual = false): SubjectFinding {
+  return {
+    ...about(groupSubject(groupId), found),
+    advice: isClockVirtual ? CLOCK_ADVANCED : undefined,
+  }
+}
+
+export function* expiredSessions({
+  expiredMembers = [],
+  isClockVirtual,
+}: Evidence): Iterable<SubjectFinding> {
   for (const { groupId, memberId, timeoutMs, ageMs, isConnected } of expiredMembers) {
     const state = isConnected
       ? 'Its client is still connected, and has not rejoined.'
       : 'Its client had not rejoined when the broker closed the connection.'
     const text = `The session of member ${memberId} in group ${groupId} expired: no heartbeat arrived within the session timeout of ${timeoutMs} ms. That was ${formatDuration(ageMs)} ago. ${state}`
-    yield about(groupSubject(groupId), finding('session-expired', text, { members: [memberId] }))
+    yield expiredSession(
+      groupId,
+      finding('session-expired', text, { members: [memberId] }),
+      isClockVirtual,
+    )
   }
 }
 
