@@ -13,7 +13,7 @@ import {
 import type { Exchange, Proceed, RequestInterceptor, SentResponse } from '../network/interceptor.js'
 import { ApiKey, apiName } from '../protocol/api-keys.js'
 import { SIZE_BYTES } from '../protocol/big-endian.js'
-import { nameMatcher } from '../protocol/name-matcher.js'
+import { nameMatcher, type OnPatternTimeout } from '../protocol/name-matcher.js'
 import type { FetchRequest, FetchResponse } from '../protocol/schema/fetch.js'
 import { RequestBuffer } from '../traffic/request-buffer.js'
 import { changesFetchSession, hasFailure, hasRecords, isRoutine } from '../traffic/routine.js'
@@ -149,9 +149,12 @@ export const appliedResponse = (entry: JournalEntry): Body | undefined =>
  *
  * @throws SyntaxError if a client id between slashes is not a valid regular expression
  */
-export function entryMatcher(filter: JournalFilter): (entry: JournalEntry) => boolean {
+export function entryMatcher(
+  filter: JournalFilter,
+  onTimeout?: OnPatternTimeout,
+): (entry: JournalEntry) => boolean {
   const { api, clientId, connection, broker, error, after = 0 } = filter
-  const isClient = clientId === undefined ? undefined : nameMatcher(clientId)
+  const isClient = clientId === undefined ? undefined : nameMatcher(clientId, onTimeout)
   const isApi = api === undefined ? undefined : apiMatcher(api)
   return (entry) =>
     entry.number > after &&
@@ -215,8 +218,8 @@ export class RequestJournal implements Journal, RequestInterceptor {
     })
   }
 
-  entries(filter: JournalFilter = {}): readonly JournalEntry[] {
-    return this.#entries.all.filter(entryMatcher(filter))
+  entries(filter: JournalFilter = {}, onTimeout?: OnPatternTimeout): readonly JournalEntry[] {
+    return this.#entries.all.filter(entryMatcher(filter, onTimeout))
   }
 
   /** Whether an entry of an API (default: any) with a number above `after` was evicted. */

@@ -5,6 +5,9 @@ import { compileRe2 } from './java/re2.js'
 /** An exact name, or a pattern given as a RegExp or as a string between slashes. */
 export type NameSelector = string | RegExp
 
+/** Receives a warning if a pattern exceeds its time limit. */
+export type OnPatternTimeout = (warning: string) => void
+
 const BETWEEN_SLASHES = /^\/(.*)\/([a-z]*)$/s
 /** Backtracking can take exponential time in a repeated group. */
 const REPEATED_GROUP = /\)[*+{]/
@@ -19,8 +22,11 @@ const MAX_MATCH_MS = 500
  *
  * @throws SyntaxError if the text between slashes is not a valid regular expression
  */
-export function nameMatcher(selector: NameSelector): (name: string) => boolean {
-  return patternMatcher(selector) ?? ((name) => name === selector)
+export function nameMatcher(
+  selector: NameSelector,
+  onTimeout?: OnPatternTimeout,
+): (name: string) => boolean {
+  return patternMatcher(selector, onTimeout) ?? ((name) => name === selector)
 }
 
 /**
@@ -29,23 +35,29 @@ export function nameMatcher(selector: NameSelector): (name: string) => boolean {
  *
  * @throws SyntaxError as {@link nameMatcher}
  */
-export function pathMatcher(selector: NameSelector | undefined): (path: string) => boolean {
+export function pathMatcher(
+  selector: NameSelector | undefined,
+  onTimeout?: OnPatternTimeout,
+): (path: string) => boolean {
   if (selector === undefined) return () => true
-  return patternMatcher(selector) ?? ((path) => path.includes(selector as string))
+  return patternMatcher(selector, onTimeout) ?? ((path) => path.includes(selector as string))
 }
 
-function patternMatcher(selector: NameSelector): ((text: string) => boolean) | undefined {
+function patternMatcher(
+  selector: NameSelector,
+  onTimeout?: OnPatternTimeout,
+): ((text: string) => boolean) | undefined {
   const pattern = typeof selector === 'string' ? patternOf(selector) : selector
   if (pattern === undefined) return undefined
   // A global or sticky RegExp would resume from its last match.
   const stateless = new RegExp(pattern.source, pattern.flags.replace(/[gy]/g, ''))
-  const engine = REPEATED_GROUP.test(pattern.source) ? linearForm(stateless) : stateless
+  const engine = REPEATED_GROUP.test(pattern.source) ? linearForm(stateless, onTimeout) : stateless
   return (text) => engine.test(text)
 }
 
 /** Returns a matcher that takes linear time where this gives JavaScript's result, and else has a time limit. */
-function linearForm(pattern: RegExp): Pick<RegExp, 'test'> {
-  const limited = withTimeLimit(pattern)
+function linearForm(pattern: RegExp, onTimeout?: OnPatternTimeout): Pick<RegExp, 'test'> {
+  const limited = withTimeLimit(pattern, onTimeout)
   if (AMBIGUOUS_SYNTAX.test(pattern.source)) return limited
   try {
     const { re2 } = translatePattern(`(?${pattern.flags})${pattern.source}`)
@@ -58,7 +70,7 @@ function linearForm(pattern: RegExp): Pick<RegExp, 'test'> {
 }
 
 /** A name that runs out of time does not match, and is not tested again. */
-function withTimeLimit(pattern: RegExp): Pick<RegExp, 'test'> {
+function withTimeLimit(pattern: RegExp, onTimeout?: OnPatternTimeout): Pick<RegExp, 'test'> {
   const timedOut = new Set<string>()
   return {
     test(name) {
@@ -66,8 +78,13 @@ function withTimeLimit(pattern: RegExp): Pick<RegExp, 'test'> {
       const match = (): void => {
         isMatch = pattern.test(name)
       }
-      if (!timedOut.has(name) && !finishesWithin(MAX_MATCH_MS, match)) timedOut.add(name)
-      return isMatch
+      if (timedOut.has(name)) return false
+      if (finishesWithin(MAX_MATCH_MS, match)) return isMatch
+      timedOut.add(name)
+      onTimeout?.(
+        `The pattern ${pattern} timed out after ${MAX_MATCH_MS} ms on a text of ${name.length} characters, which counts as not matching. Rewrite it without a repeated group`,
+      )
+      return false
     },
   }
 }

@@ -25,7 +25,7 @@ export class TestJournal implements Journal {
         ),
       )
     }
-    return journal.entries(filter)
+    return journal.entries(filter, (warning) => checks.warn(warning))
   }
 
   clear(): void {

@@ -1,5 +1,5 @@
 import { KafkaError } from '../../protocol/errors.js'
-import { nameMatcher } from '../../protocol/name-matcher.js'
+import { nameMatcher, type OnPatternTimeout } from '../../protocol/name-matcher.js'
 import { batchesOf, isControl, MAGIC_V2, magic } from '../../protocol/records/batch.js'
 import { type LogRecord, recordsOf } from '../../protocol/records/record.js'
 import type { FaultSelectors } from './fault-spec.js'
@@ -11,15 +11,18 @@ const MAX_BATCH_BYTES = 64 * 1024 * 1024
 export type RecordMatcher = (batches: Buffer | readonly Buffer[] | null) => boolean
 
 /** Returns undefined if the fault has no record selectors. */
-export function recordMatcher({ key, value, header }: FaultSelectors): RecordMatcher | undefined {
+export function recordMatcher(
+  { key, value, header }: FaultSelectors,
+  onTimeout: OnPatternTimeout,
+): RecordMatcher | undefined {
   const tests: ((record: LogRecord) => boolean)[] = []
   for (const [field, selector] of [['key', key] as const, ['value', value] as const]) {
     if (selector === undefined) continue
-    const matches = nameMatcher(selector)
+    const matches = nameMatcher(selector, onTimeout)
     tests.push((record) => record[field] !== null && matches(record[field].toString()))
   }
   if (header !== undefined) {
-    const matches = nameMatcher(header)
+    const matches = nameMatcher(header, onTimeout)
     tests.push(({ headers }) =>
       headers.some(({ key, value }) => matches(`${key}`) || matches(`${key}=${value ?? ''}`)),
     )

@@ -2,7 +2,11 @@ import type { RequestContext } from '../../network/handler.js'
 import type { Exchange } from '../../network/interceptor.js'
 import { ApiKey } from '../../protocol/api-keys.js'
 import type { AnyMessage, Fields } from '../../protocol/codec/index.js'
-import { type NameSelector, nameMatcher } from '../../protocol/name-matcher.js'
+import {
+  type NameSelector,
+  nameMatcher,
+  type OnPatternTimeout,
+} from '../../protocol/name-matcher.js'
 import type { ProduceRequest } from '../../protocol/schema/produce.js'
 import type { ShareFetchRequest } from '../../protocol/schema/share-fetch.js'
 import { selectedApis } from './check-spec.js'
@@ -38,6 +42,7 @@ export interface BrokerKnowledge {
   readonly fetchingGroups: (context: RequestContext) => readonly string[]
   /** Reports that a client id belongs to both a selected group and another group. */
   readonly onSharedClientId: (clientId: string, groups: readonly string[]) => void
+  readonly onPatternTimeout: OnPatternTimeout
 }
 
 /** Matches requests against one fault's selectors. */
@@ -61,11 +66,12 @@ export class RequestMatcher {
     api: ApiSelector = 'api' in spec ? spec.api : '*',
   ) {
     this.#apis = selectedApis(api)
-    this.#isClient = spec.clientId === undefined ? undefined : nameMatcher(spec.clientId)
+    this.#isClient =
+      spec.clientId === undefined ? undefined : nameMatcher(spec.clientId, broker.onPatternTimeout)
     this.#connection = spec.connection
     this.#broker = spec.broker
-    this.selection = selectionOf(spec)
-    this.records = recordMatcher(spec)
+    this.selection = selectionOf(spec, broker.onPatternTimeout)
+    this.records = recordMatcher(spec, broker.onPatternTimeout)
     this.#isOnFetchedRecords = spec.kind === 'corrupt' || spec.kind === 'hold'
   }
 
@@ -166,11 +172,14 @@ export class RequestMatcher {
   }
 }
 
-function selectionOf(selectors: FaultSelectors): EntitySelection | undefined {
+function selectionOf(
+  selectors: FaultSelectors,
+  onTimeout: OnPatternTimeout,
+): EntitySelection | undefined {
   const selection: EntitySelection = {}
   const add = (kind: EntityKind, selector: NameSelector | undefined): void => {
     if (selector === undefined) return
-    const matches = nameMatcher(selector)
+    const matches = nameMatcher(selector, onTimeout)
     selection[kind] = (name) => matches(String(name))
   }
   add('topic', selectors.topic)

@@ -49,6 +49,9 @@ export class ServerFaults implements FaultyBrokers {
     this.logger.warn({ selector: 'group', clientId }, message)
   }
 
+  readonly onPatternTimeout = (warning: string): void =>
+    this.logger.warn({ selector: 'pattern' }, warning)
+
   /** @param clock the pacing clock */
   constructor(
     private readonly instrumented: Instrumented,
@@ -101,7 +104,7 @@ export class ServerFaults implements FaultyBrokers {
 
   failDisk(spec: FaultSpec, fire: () => boolean): () => void {
     const { path } = spec as { readonly path?: NameSelector }
-    const isPath = pathMatcher(path)
+    const isPath = pathMatcher(path, this.onPatternTimeout)
     const code = spec.kind === 'ioError' ? (spec.code ?? IO_ERROR) : NO_SPACE
     const operation: DiskOperation | undefined = spec.kind === 'ioError' ? spec.operation : 'write'
     const ends = this.#nodes(spec.broker).map(({ disk }) =>

@@ -63,6 +63,7 @@ const faults = new FaultRegistry({
     topicNames: nameOf,
     fetchingGroups: () => [],
     onSharedClientId: () => {},
+    onPatternTimeout: () => {},
     closePorts: unexpected,
     openPorts: unexpected,
     setFenced: unexpected,
