@@ -71,3 +71,11 @@ export function withFields(logger: Logger, fields: Readonly<Record<string, unkno
 export function warnProcess(message: string): void {
   process.emitWarning(message, 'SamsaWarning')
 }
+
+/** Prints a warning to stderr. Unlike {@link warnProcess}, it reaches neither `warning` listeners nor `console`. */
+export function printWarning(message: string): void {
+  // Node defines this property for --no-warnings.
+  const isDisabled = 'noProcessWarnings' in process || process.env.NODE_NO_WARNINGS === '1'
+  // A browser has no stderr.
+  if (!isDisabled) process.stderr?.write(`SamsaWarning: ${message}\n`)
+}

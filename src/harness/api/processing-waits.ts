@@ -46,6 +46,12 @@ export interface ProcessingWaitsOptions {
   readonly clock: Clock
 }
 
+/** The warnings about skipped records, by their origin. */
+interface SkipWarnings {
+  readonly written: string[]
+  readonly seeded: string[]
+}
+
 /** Waits until one group, or all of them, have processed their records. The warnings are also logged. */
 export class ProcessingWaits {
   constructor(private readonly options: ProcessingWaitsOptions) {}
@@ -79,10 +85,10 @@ export class ProcessingWaits {
   }
 
   /** Adds the warnings about unread input. @throws TestWarningsError */
-  async #issue(skipped: Warnings, { allowSkipped, groups }: IdleOptions): Promise<Warnings> {
+  async #issue(skipped: SkipWarnings, { allowSkipped, groups }: IdleOptions): Promise<Warnings> {
     const { warnings } = this.options
     const unread = await warnings.afterWait({ allowsUnread: allowSkipped || groups?.length === 0 })
-    return warnings.issue([...skipped, ...unread])
+    return warnings.issue([...skipped.seeded, ...unread], warnings.failsTest, skipped.written)
   }
 
   /** Explains why a group without offsets cannot have processed a topic (default: any), even at a lag of 0. */
@@ -134,7 +140,7 @@ export class ProcessingWaits {
    * The groups are inspected one after another. If none of their topics has grown since `ends`, they are
    * all idle at the same moment.
    */
-  async #checkIdle(options: IdleOptions, ends: PartitionEnds): Promise<CheckResult<Warnings>> {
+  async #checkIdle(options: IdleOptions, ends: PartitionEnds): Promise<CheckResult<SkipWarnings>> {
     const { removedMembers, running, waiter } = this.options
     const { expected, overdue } = removedMembers.rejoiningGroups()
     const active = await this.#activeGroups(options.groups ?? [])
@@ -212,9 +218,9 @@ export class ProcessingWaits {
     all: readonly Progress[],
     ends: PartitionEnds,
     { allowSkipped }: ProcessedOptions,
-  ): Promise<CheckResult<Warnings>> {
+  ): Promise<CheckResult<SkipWarnings>> {
     const { skipped, checks } = this.options
-    const warnings: string[] = []
+    const warnings: SkipWarnings = { written: [], seeded: [] }
     for (const { group, report } of allowSkipped ? [] : all) {
       const ranges = await skipped.of(group, report, ends.values())
       const uncommitted = describeSkipped(group, ranges, 'uncommitted')
@@ -229,10 +235,9 @@ export class ProcessingWaits {
       }
       if (isStrict && unproven) return pending(this.#withRemedy(group, unproven), report.offsets)
       const written = uncommitted ?? describeSkipped(group, ranges, 'committed')
-      const problems = [written, describeSkipped(group, ranges, 'seeded')].filter(
-        (each) => each !== undefined,
-      )
-      warnings.push(...problems.map((each) => this.#withRemedy(group, each)))
+      if (written !== undefined) warnings.written.push(this.#withRemedy(group, written))
+      const seeded = describeSkipped(group, ranges, 'seeded')
+      if (seeded !== undefined) warnings.seeded.push(this.#withRemedy(group, seeded))
     }
     return { found: warnings, saw: undefined, summary: '' }
   }

@@ -111,11 +111,17 @@ export class TestWarnings {
     return [...new Set([...inherited, ...this.#issued, ...(await this.#unnoticedInput())])]
   }
 
-  /** Logs and returns warnings. @throws TestWarningsError instead, with `failOnWarnings` */
-  issue(warnings: Warnings, failsTest = this.failsTest): Warnings {
+  /**
+   * Logs and returns warnings.
+   * @param mistakes further warnings, which the default logger emits as process warnings
+   * @throws TestWarningsError instead, with `failOnWarnings`
+   */
+  issue(advice: Warnings, failsTest = this.failsTest, mistakes: Warnings = []): Warnings {
     const { failOnWarnings, instruments } = this.options
+    const warnings = [...mistakes, ...advice]
     if (warnings.length > 0 && (failsTest ?? failOnWarnings)) throw new TestWarningsError(warnings)
-    for (const warning of warnings) instruments.checks.warn(warning)
+    for (const each of mistakes) instruments.checks.warn(each)
+    for (const each of advice) instruments.checks.advise(each)
     return warnings
   }
 

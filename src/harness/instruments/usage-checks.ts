@@ -57,8 +57,17 @@ export class UsageChecks {
   }
 
   warn(message: string): void {
+    this.#log({ usage: true }, message)
+  }
+
+  /** Logs a warning that a correct test can also cause, and that must not fail it. */
+  advise(message: string): void {
+    this.#log({ usage: 'advice' }, message)
+  }
+
+  #log(fields: { readonly usage: true | 'advice' }, message: string): void {
     // A polling loop repeats the same call.
-    if (message !== this.#lastWarning) this.logger.warn({ usage: true }, message)
+    if (message !== this.#lastWarning) this.logger.warn(fields, message)
     this.#lastWarning = message
   }
 

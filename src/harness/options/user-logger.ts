@@ -1,4 +1,10 @@
-import { AdjustableLogger, type Logger, silentLogger, warnProcess } from '../../env/logger.js'
+import {
+  AdjustableLogger,
+  type Logger,
+  printWarning,
+  silentLogger,
+  warnProcess,
+} from '../../env/logger.js'
 import { isError } from '../../util/realms.js'
 
 /** Beyond this number of distinct warnings, earlier ones may be repeated. */
@@ -27,6 +33,7 @@ export function loggerOf(given: Logger | undefined): Logger {
 /**
  * Adds the default logger to options that have none. It is silent except for warnings about the
  * configuration, a seed, a fault or a test's calls. Each becomes one process warning, however many nodes log it.
+ * Advice is only printed, because some suites fail on process warnings.
  */
 export function withDefaultLogger<T extends { readonly logger?: Logger }>(options: T): T {
   if (options.logger !== undefined) return options
@@ -35,7 +42,8 @@ export function withDefaultLogger<T extends { readonly logger?: Logger }>(option
     if (!USER_MISTAKES.some((name) => name in fields) || reported.has(message)) return
     if (reported.size === MAX_REMEMBERED_WARNINGS) reported.clear()
     reported.add(message)
-    warnProcess(message)
+    if ('usage' in fields && fields.usage === 'advice') printWarning(message)
+    else warnProcess(message)
   }
   return { ...options, logger: { ...silentLogger, warn } }
 }

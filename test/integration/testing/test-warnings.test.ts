@@ -261,3 +261,46 @@ t.test('the control API returns warnings, or fails with them', async (t) => {
   t.match(await failed.text(), /TEST_WARNINGS/)
   await t.rejects(startBroker({ failOnWarnings: 'no' as never }), /must be a boolean/)
 })
+
+t.test('without a logger, only skipped writes are process warnings', async (t) => {
+  const { broker, consume } = await start(t, { logger: undefined as never })
+  const emitted = t.capture(process, 'emitWarning').args
+  const printed = t.capture(process.stderr, 'write').args
+  const scope = await broker.beginTest()
+  await broker.seed({ topics: { orders: ONE } })
+  await consume('billing', 'orders')
+  await broker.topic('refunds').produce('a')
+  await broker.waitForProcessed('billing')
+  t.notMatch(emitted().join(), /SamsaWarning/)
+  t.match(printed().join(), /SamsaWarning: Group billing skipped.*SamsaWarning: No group reads/s)
+
+  await broker.topic('payments').produce('skipped')
+  await consume('audit', 'payments')
+  await broker.topic('payments').produce('processed')
+  await broker.waitForProcessed('audit')
+  t.match(emitted().join(), /audit skipped payments-0@0.*SamsaWarning/)
+  await scope.end()
+})
+
+t.test('a pattern that exceeds its time limit causes a warning', async (t) => {
+  const warnings: string[] = []
+  const logger = { ...silentLogger, warn: (_: object, text: string) => void warnings.push(text) }
+  const { broker, send } = await start(t, { logger })
+  const { name } = await broker.createTopic(`${'a'.repeat(60)}-`)
+  broker.faults.error('Produce', 'INVALID_RECORD', { topic: /^(?!b)(a+)+$/ })
+  await send('orders')
+  t.strictSame(warnings, [])
+  await send(name)
+  assertMatch(t, warnings, [/^The pattern .* timed out after 500 ms/])
+})
+
+t.test('the report attributes an expired session to the virtual clock', async (t) => {
+  const { broker, consume } = await start(t, { clock: 'virtual' })
+  await consume('billing', 'orders')
+  await using heartbeats = broker.faults.breakpoint('Heartbeat', 'before')
+  await heartbeats.waitForHits()
+  await broker.clock.advance('1m')
+  const report = await broker.report()
+  t.match(report, /expired \(group billing\)\. The virtual clock was advanced/)
+  t.notMatch(report, /handler/)
+})
