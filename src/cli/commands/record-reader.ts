@@ -3,6 +3,7 @@
 import { offsetIn, offsetsOf } from '../../admin/position.js'
 import type { RecordQuery } from '../../admin/views.js'
 import type { ClusterClient } from '../../client/cluster-client.js'
+import { partitionsOf } from '../../client/metadata.js'
 import { systemClock } from '../../env/time/clock.js'
 import {
   DEFAULT_MAX_RECORDS,
@@ -31,6 +32,7 @@ import {
   untestedWarnings,
 } from '../../record-io/display/untested-records.js'
 import { groupBy } from '../../util/group-by.js'
+import { ControlApiError } from '../control/client.js'
 import { isUnsignedInteger, UsageError, withUsageErrors } from '../usage.js'
 import type { CommandContext, CommandOutput } from './command.js'
 import { type DecodedRecord, RecordDecoder } from './record-decoder.js'
@@ -234,7 +236,11 @@ async function queryPartitions(call: CommandContext, reading: Reading): Promise<
   const max = call.integer('max') ?? DEFAULT_MAX_RECORDS
   const query = { ...reading.query, from: call.integer('from') ?? 0 }
   const operations = await (max > MAX_RECORDS ? call.kafka() : call.operations())
-  const { records } = await operations.records(topic, { ...query, max })
+  const { records } = await operations.records(topic, { ...query, max }).catch(async (error) => {
+    if (!exceedsResultLimit(error)) throw error
+    const { brokers } = await call.kafka()
+    return { records: await firstRecords(brokers, reading, max) }
+  })
   for await (const chunk of select(records)) await printer.add(chunk)
   for (const [partition, shown] of groupBy(records, (record) => record.partition)) {
     if (shown.length < max) continue
@@ -245,6 +251,37 @@ async function queryPartitions(call: CommandContext, reading: Reading): Promise<
     return true
   }
   return false
+}
+
+const exceedsResultLimit = (error: unknown): boolean =>
+  error instanceof ControlApiError
+    ? error.code === 'MESSAGE_TOO_LARGE'
+    : error instanceof KafkaError && error.code === ErrorCode.MESSAGE_TOO_LARGE
+
+/** Fetches up to `max` records of each partition, without the size limit that protects a broker's heap. */
+async function firstRecords(
+  brokers: ClusterClient,
+  { topic, query, range }: Reading,
+  max: number,
+): Promise<RecordModel[]> {
+  const partitions =
+    query.partition === undefined ? await partitionsOf(brokers, topic) : [query.partition]
+  const records: RecordModel[] = []
+  for (const partition of partitions) {
+    const maxLength = records.length + max
+    await readTopic(brokers, systemClock, {
+      topic,
+      ...query,
+      partition,
+      from: range.from,
+      follows: false,
+      onRecord: (record) => {
+        records.push(recordModel(record))
+        return records.length < maxLength
+      },
+    })
+  }
+  return records
 }
 
 const HOW_TO_CONTINUE =
