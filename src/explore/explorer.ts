@@ -17,7 +17,7 @@ import type {
   ExploreSymptom,
   ExploreTrial,
 } from './exploration.js'
-import { type Candidate, Candidates } from './planning/candidates.js'
+import { awaitsHiddenCommit, type Candidate, Candidates } from './planning/candidates.js'
 import { Patience, TEST_SHARE } from './planning/patience.js'
 import {
   addsInstance,
@@ -294,13 +294,17 @@ class Explorer {
         'No poison record was tried: none is selected, or applies to the consumed topics',
       )
     let hasDisturbed = false
+    // Waits for commits that may never occur do not count against the budget.
+    let commitWaitMs = baseline.commitWaitMs ?? 0
     while (
-      this.#elapsedMs + baseline.durationMs < this.#budgetMs + (baseline.commitWaitMs ?? 0) ||
+      this.#elapsedMs + baseline.durationMs < this.#budgetMs + commitWaitMs ||
       (budget === undefined && candidates.isInFirstRound)
     ) {
       const candidate = candidates.next()
       if (candidate === undefined) break
+      const startMs = this.#elapsedMs
       const fired = await this.#try(candidate, candidates)
+      if (awaitsHiddenCommit(candidate)) commitWaitMs += this.#elapsedMs - startMs
       hasDisturbed ||= fired.some(({ kind }) => kind !== 'split')
       if (this.#findings.size > 0 && !keepGoing) return
     }

@@ -21,7 +21,7 @@ export const DELIVERIES_BESIDE_MANUAL_COMMITS = 3
 const OVERDUE_MS = 1000
 
 /** A commit that precedes the periodic one by this time in ms may be a manual one. */
-const MANUAL_COMMIT_LEAD_MS = 1500
+export const MANUAL_COMMIT_LEAD_MS = 1500
 /** Beside manual commits, the lead of the last delivery: a fraction of the work on it, with a maximum in ms. */
 const LEAD_SHARE = 0.55
 const MAX_LEAD_MS = 250

@@ -157,6 +157,10 @@ function isInShortSet({ kind, api, ms, error }: RequestDisturbance): boolean {
   return SHORT_SET[api]?.includes(kind) ?? false
 }
 
+/** Tests whether a candidate waits for an automatic commit that the service may have disabled. */
+export const awaitsHiddenCommit = ({ plan, rank }: Candidate): boolean =>
+  plan[0]?.kind === 'kill-at-commit' && rank === HIDDEN_COMMIT_RANK
+
 /** The disturbances that have not been tried yet. The first round has one of each kind for each API. */
 export class Candidates {
   #queue: Candidate[] = []

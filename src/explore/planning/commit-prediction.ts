@@ -1,5 +1,9 @@
 // Plans the disturbance `kill-at-commit` from the commits of earlier trials.
-import { DELIVERIES, DELIVERIES_BESIDE_MANUAL_COMMITS } from '../disturbances/auto-commit.js'
+import {
+  DELIVERIES,
+  DELIVERIES_BESIDE_MANUAL_COMMITS,
+  MANUAL_COMMIT_LEAD_MS,
+} from '../disturbances/auto-commit.js'
 import type { TrialRecord } from '../trial/trial.js'
 import type { RequestDisturbance } from './plan.js'
 
@@ -29,6 +33,16 @@ export function predictHiddenCommit(baseline: TrialRecord): RequestDisturbance |
   if ((totals.get('Fetch') ?? 0) < DELIVERIES_BESIDE_MANUAL_COMMITS) return undefined
   if (predictCommit(baseline)?.ms === DEFAULT_PERIOD_MS) return undefined
   return { kind: 'kill-at-commit', api: 'Fetch', topic: '', nth: 1, ms: DEFAULT_PERIOD_MS }
+}
+
+/** Tests whether a trial assumed the default period, although the service committed much earlier. */
+export function hasAssumedHiddenCommit(trial: TrialRecord): boolean {
+  const { fired, mayCommitInBackground, commitPeriodMs = Infinity } = trial
+  return (
+    mayCommitInBackground &&
+    commitPeriodMs < DEFAULT_PERIOD_MS - MANUAL_COMMIT_LEAD_MS &&
+    fired.some((each) => each.kind === 'kill-at-commit' && each.ms === DEFAULT_PERIOD_MS)
+  )
 }
 
 /** Returns the disturbance with the period that its trial has measured, if the deliveries missed the commit. */

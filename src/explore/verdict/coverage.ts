@@ -1,6 +1,7 @@
 // Separates failed trials that may hide a bug from those that are only gaps in coverage.
 
 import type { ExploreDoubt, ExploreGap } from '../exploration.js'
+import { hasAssumedHiddenCommit } from '../planning/commit-prediction.js'
 import { roundUp, TEST_SHARE } from '../planning/patience.js'
 import type { TrialRecord } from '../trial/trial.js'
 import { type Assessment, BACKOFF_MS, JITTER, TEARDOWN_MS, workMsOf } from './assessment.js'
@@ -90,7 +91,9 @@ function lacksResults({ trial, comparison }: Dismissal): boolean {
   return trial.aftermath !== undefined && comparison.hasAllInput
 }
 
-function mayHaveLostElsewhere({ comparison, lastCommit }: Dismissal): boolean {
+function mayHaveLostElsewhere({ trial, comparison, lastCommit }: Dismissal): boolean {
+  // A manual commit after quick work also triggers this kill, so its timing is no evidence.
+  if (hasAssumedHiddenCommit(trial)) return false
   return !comparison?.expectsResults && Boolean(lastCommit?.mayBeEarly)
 }
 

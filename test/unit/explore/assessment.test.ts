@@ -281,3 +281,15 @@ t.test('a lost write with acks=0 is explained, with the time of its failure', as
   t.match(failure.likelyCause, /acks=all/)
   t.equal(failure.timeline[0]!.event, 'Produce (closed) after 6 s')
 })
+
+t.test('a timeout after a kill beside manual commits is only a gap in coverage', async (t) => {
+  const rate = (commitPeriodMs: number, mayCommitInBackground: boolean) => {
+    const steps = [...killedAtCommit.steps, ...late.steps]
+    const others = { ...killedAtCommit, steps, commitPeriodMs, mayCommitInBackground }
+    const trial = trialOf(stored, 'idle', others)
+    return verdictOf({ ...assess(trial, [sink]), reason: 'down', baseline: sink }).kind
+  }
+  t.equal(rate(200, true), 'timeout')
+  t.equal(rate(5000, true), 'suspicious', 'only periodic commits')
+  t.equal(rate(200, false), 'suspicious', 'a client without background commits')
+})
