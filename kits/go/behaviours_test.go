@@ -101,10 +101,7 @@ func perform(test *scope, directory string, broker *samsa.Broker, call []any) (r
 	text := func(i int) string { return call[i].(string) }
 	number := func(i int) int { return int(call[i].(float64)) }
 	spec := func(i int) samsa.Spec { return call[i].(map[string]any) }
-	var options []samsa.Spec
-	if last, isObject := call[len(call)-1].(map[string]any); isObject {
-		options = append(options, last)
-	}
+	options, _ := call[len(call)-1].(map[string]any)
 	mapRecords := func(convert func(samsa.Record) any) (values []any) {
 		for _, record := range broker.Records(text(1)) {
 			values = append(values, convert(record))
@@ -135,11 +132,11 @@ func perform(test *scope, directory string, broker *samsa.Broker, call []any) (r
 	case "endTest":
 		test.end()
 	case "recordCount":
-		result = len(broker.Records(text(1), options...))
+		result = len(broker.RecordsWith(text(1), options))
 	case "shareRecordCount":
-		result = len(broker.ShareRecords(text(1), options...))
+		result = len(broker.ShareRecordsWith(text(1), options))
 	case "requestCount":
-		result = len(broker.Requests(text(1), options...))
+		result = len(broker.RequestsWith(text(1), options))
 	case "hexValues":
 		result = mapRecords(func(record samsa.Record) any {
 			raw := must(base64.StdEncoding.DecodeString(record.ValueBase64))
@@ -148,12 +145,12 @@ func perform(test *scope, directory string, broker *samsa.Broker, call []any) (r
 	case "decodedValues":
 		result = mapRecords(func(record samsa.Record) any { return record.DecodedValue })
 	case "waitForMessages":
-		result = len(broker.WaitForMessages(text(1), number(2), options...))
+		result = len(broker.WaitForMessagesWith(text(1), number(2), options))
 	case "waitForProcessed":
 		if len(call) > 2 {
 			broker.WaitForProcessed(text(1), text(2))
 		} else {
-			broker.WaitForProcessed(text(1))
+			broker.WaitForAllProcessed(text(1))
 		}
 	case "waitForIdle":
 		if len(call) > 1 {
@@ -162,33 +159,33 @@ func perform(test *scope, directory string, broker *samsa.Broker, call []any) (r
 			broker.WaitForIdle()
 		}
 	case "waitForCommit":
-		broker.WaitForCommit(text(1), text(2), int64(number(3)), options...)
+		broker.WaitForCommitWith(text(1), text(2), int64(number(3)), options)
 	case "waitForGroup":
-		broker.WaitForGroup(text(1), number(2), options...)
+		broker.WaitForGroupWith(text(1), number(2), options)
 	case "waitForIdleWithoutGroups":
 		optional := *broker
 		optional.AllowNoGroups = true
 		optional.WaitForIdle()
 	case "waitForAssignment":
-		broker.WaitForAssignment(text(1), options...)
+		broker.WaitForAssignmentWith(text(1), options)
 	case "waitForShareRecords":
-		result = len(broker.WaitForShareRecords(text(1), number(2), text(3), options...))
+		result = len(broker.WaitForShareRecordsWith(text(1), number(2), text(3), options))
 	case "lag":
 		result = broker.Lag(text(1))
 	case "hexRecords":
-		result = hexRecords(broker.FullRecords(text(1)))
+		result = hexRecords(broker.FullRecords(text(1), nil))
 	case "firstMetadata":
-		first := broker.WaitForFullRecords(text(1), 1)[0]
+		first := broker.WaitForFullRecords(text(1), 1, nil)[0]
 		result = []any{first.Timestamp.UnixMilli(), first.TimestampType, first.ProducerID, first.ProducerEpoch, first.IsTransactional}
 	case "firstDelivery":
-		first := broker.FullShareRecords(text(1))[0]
+		first := broker.FullShareRecords(text(1), nil)[0]
 		result = []any{first.Delivery.State, first.Delivery.Count, hexOf(first.Value)}
 	case "fault":
 		broker.Fault(text(1), spec(2))
 	case "redeliver":
 		broker.Redeliver(text(1), spec(2))
 	case "expireLocks":
-		broker.ExpireLocks(text(1), options...)
+		broker.ExpireLocksWith(text(1), options)
 	case "reportHas":
 		result = strings.Contains(broker.Report(), text(1))
 	case "post":

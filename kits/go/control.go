@@ -26,13 +26,11 @@ var client = &http.Client{Transport: &http.Transport{}}
 // Spec is a JSON object with the field names of samsa's control API.
 type Spec map[string]any
 
-// with returns a copy that has the fields of the options too. Later ones take precedence.
-func (s Spec) with(options ...Spec) Spec {
+// with returns a copy that has the fields of the options too. These take precedence.
+func (s Spec) with(options Spec) Spec {
 	result := Spec{}
 	maps.Copy(result, s)
-	for _, each := range options {
-		maps.Copy(result, each)
-	}
+	maps.Copy(result, options)
 	return result
 }
 

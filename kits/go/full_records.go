@@ -41,22 +41,22 @@ type Delivery struct {
 	LockedUntil time.Time
 }
 
-// FullRecords is like Records, with exact bytes and all metadata.
-func (b *Broker) FullRecords(topic string, options ...Spec) []FullRecord {
+// FullRecords is like RecordsWith, with exact bytes and all metadata. The options can be nil.
+func (b *Broker) FullRecords(topic string, options Spec) []FullRecord {
 	b.t.Helper()
 	return fullRecords(readRecords[apiRecord](b, topic, options))
 }
 
-// WaitForFullRecords is like WaitForMessages, with exact bytes and all metadata.
-func (b *Broker) WaitForFullRecords(topic string, count int, options ...Spec) []FullRecord {
+// WaitForFullRecords is like WaitForMessagesWith, with exact bytes and all metadata. The options can be nil.
+func (b *Broker) WaitForFullRecords(topic string, count int, options Spec) []FullRecord {
 	b.t.Helper()
 	var found struct{ Records []apiRecord }
-	b.wait("messages", Spec{"topic": topic, "count": count, "decode": true}.with(options...), &found)
+	b.wait("messages", Spec{"topic": topic, "count": count, "decode": true}.with(options), &found)
 	return fullRecords(found.Records)
 }
 
-// FullShareRecords is like ShareRecords, with exact bytes and all metadata.
-func (b *Broker) FullShareRecords(group string, options ...Spec) []FullRecord {
+// FullShareRecords is like ShareRecordsWith, with exact bytes and all metadata. The options can be nil.
+func (b *Broker) FullShareRecords(group string, options Spec) []FullRecord {
 	b.t.Helper()
 	var found struct{ Records []apiRecord }
 	b.Call("GET", shareRecordsPath(group, options), nil, &found)

@@ -17,36 +17,54 @@ func (b *Broker) Lag(group string) int64 {
 }
 
 // WaitForGroup waits until a group has the given number of members.
-// The option "state" also requires a state, such as "Stable".
-func (b *Broker) WaitForGroup(group string, members int, options ...Spec) {
+func (b *Broker) WaitForGroup(group string, members int) {
 	b.t.Helper()
-	b.wait("group", Spec{"groupId": group, "members": members}.with(options...), nil)
+	b.WaitForGroupWith(group, members, nil)
+}
+
+// WaitForGroupWith is like WaitForGroup, with options.
+// The option "state" also requires a state, such as "Stable".
+func (b *Broker) WaitForGroupWith(group string, members int, options Spec) {
+	b.t.Helper()
+	b.wait("group", Spec{"groupId": group, "members": members}.with(options), nil)
 }
 
 // WaitForAssignment waits until the members of a group fetch from all partitions of their topics.
-// The options are "topics", "clientId" and "fetching".
-func (b *Broker) WaitForAssignment(group string, options ...Spec) {
+func (b *Broker) WaitForAssignment(group string) {
 	b.t.Helper()
-	b.wait("assignment", Spec{"groupId": group}.with(options...), nil)
+	b.WaitForAssignmentWith(group, nil)
+}
+
+// WaitForAssignmentWith is like WaitForAssignment, with options.
+// The options are "topics", "clientId" and "fetching".
+func (b *Broker) WaitForAssignmentWith(group string, options Spec) {
+	b.t.Helper()
+	b.wait("assignment", Spec{"groupId": group}.with(options), nil)
 }
 
 // WaitForCommit waits until a group has committed this offset, or a later one, in any partition of a topic.
-// The option "partition" selects one partition.
-func (b *Broker) WaitForCommit(group, topic string, offset int64, options ...Spec) {
+func (b *Broker) WaitForCommit(group, topic string, offset int64) {
 	b.t.Helper()
-	b.wait("commit", Spec{"groupId": group, "topic": topic, "offset": offset}.with(options...), nil)
+	b.WaitForCommitWith(group, topic, offset, nil)
 }
 
-// WaitForProcessed waits until a group has committed all records of the topics (default: all that it consumes).
-func (b *Broker) WaitForProcessed(group string, topics ...string) {
+// WaitForCommitWith is like WaitForCommit, with options.
+// The option "partition" selects one partition.
+func (b *Broker) WaitForCommitWith(group, topic string, offset int64, options Spec) {
 	b.t.Helper()
-	spec := Spec{"groupId": group, "allowSkipped": b.AllowSkipped}
-	if len(topics) == 0 {
-		b.wait("processed", spec, nil)
-	}
-	for _, topic := range topics {
-		b.wait("processed", spec.with(Spec{"topic": topic}), nil)
-	}
+	b.wait("commit", Spec{"groupId": group, "topic": topic, "offset": offset}.with(options), nil)
+}
+
+// WaitForProcessed waits until a group has committed all records of a topic.
+func (b *Broker) WaitForProcessed(group, topic string) {
+	b.t.Helper()
+	b.wait("processed", Spec{"groupId": group, "topic": topic, "allowSkipped": b.AllowSkipped}, nil)
+}
+
+// WaitForAllProcessed is like WaitForProcessed, for all topics that the group consumes.
+func (b *Broker) WaitForAllProcessed(group string) {
+	b.t.Helper()
+	b.wait("processed", Spec{"groupId": group, "allowSkipped": b.AllowSkipped}, nil)
 }
 
 // WaitForIdle waits until every group with members has processed all records, and no transaction is open.
@@ -74,31 +92,49 @@ type SharedRecord struct {
 type sharedRecords struct{ Records []SharedRecord }
 
 // ShareRecords returns all records of a share group with their delivery state.
+func (b *Broker) ShareRecords(group string) []SharedRecord {
+	b.t.Helper()
+	return b.ShareRecordsWith(group, nil)
+}
+
+// ShareRecordsWith is like ShareRecords, with options.
 // The options are "topic", "partition", "state", "deliveryCount" and "max".
-func (b *Broker) ShareRecords(group string, options ...Spec) []SharedRecord {
+func (b *Broker) ShareRecordsWith(group string, options Spec) []SharedRecord {
 	b.t.Helper()
 	var found sharedRecords
 	b.Call("GET", shareRecordsPath(group, options), nil, &found)
 	return found.Records
 }
 
-func shareRecordsPath(group string, options []Spec) string {
-	query := Spec{"decode": true, "max": math.MaxInt32}.with(options...)
+func shareRecordsPath(group string, options Spec) string {
+	query := Spec{"decode": true, "max": math.MaxInt32}.with(options)
 	return "/share-groups/" + url.PathEscape(group) + "/records" + query.query()
 }
 
 // WaitForShareRecords waits until count records of a share group are in the given state, and returns them.
-// The options are those of ShareRecords.
-func (b *Broker) WaitForShareRecords(group string, count int, state string, options ...Spec) []SharedRecord {
+func (b *Broker) WaitForShareRecords(group string, count int, state string) []SharedRecord {
+	b.t.Helper()
+	return b.WaitForShareRecordsWith(group, count, state, nil)
+}
+
+// WaitForShareRecordsWith is like WaitForShareRecords, with options.
+// The options are those of ShareRecordsWith.
+func (b *Broker) WaitForShareRecordsWith(group string, count int, state string, options Spec) []SharedRecord {
 	b.t.Helper()
 	var found sharedRecords
-	b.wait("share-records", Spec{"groupId": group, "count": count, "state": state, "decode": true}.with(options...), &found)
+	b.wait("share-records", Spec{"groupId": group, "count": count, "state": state, "decode": true}.with(options), &found)
 	return found.Records
 }
 
 // ExpireLocks expires all acquisition locks of a share group.
-// The options "topic", "partition" and "offset" select records.
-func (b *Broker) ExpireLocks(group string, options ...Spec) {
+func (b *Broker) ExpireLocks(group string) {
 	b.t.Helper()
-	b.Call("POST", "/share-groups/"+url.PathEscape(group)+"/expire-locks", Spec{}.with(options...), nil)
+	b.ExpireLocksWith(group, nil)
+}
+
+// ExpireLocksWith is like ExpireLocks, with options.
+// The options "topic", "partition" and "offset" select records.
+func (b *Broker) ExpireLocksWith(group string, options Spec) {
+	b.t.Helper()
+	b.Call("POST", "/share-groups/"+url.PathEscape(group)+"/expire-locks", Spec{}.with(options), nil)
 }

@@ -89,8 +89,14 @@ func eachWithBytes[T any](values []T) []any {
 }
 
 // Records returns all records of a topic that are visible to consumers, by partition and offset.
+func (b *Broker) Records(topic string) []Record {
+	b.t.Helper()
+	return b.RecordsWith(topic, nil)
+}
+
+// RecordsWith is like Records, with options.
 // The options are "partition", "from", "max" (per partition) and "isolation".
-func (b *Broker) Records(topic string, options ...Spec) []Record {
+func (b *Broker) RecordsWith(topic string, options Spec) []Record {
 	b.t.Helper()
 	return readRecords[Record](b, topic, options)
 }
@@ -98,10 +104,10 @@ func (b *Broker) Records(topic string, options ...Spec) []Record {
 func (r Record) partition() int { return r.Partition }
 
 // readRecords reads all pages of a topic.
-func readRecords[R interface{ partition() int }](b *Broker, topic string, options []Spec) []R {
+func readRecords[R interface{ partition() int }](b *Broker, topic string, options Spec) []R {
 	b.t.Helper()
 	all := []R{}
-	first := Spec{"decode": true, "max": math.MaxInt32}.with(options...)
+	first := Spec{"decode": true, "max": math.MaxInt32}.with(options)
 	for pending := []Spec{first}; len(pending) > 0; pending = pending[1:] {
 		query := pending[0]
 		left, err := strconv.Atoi(fmt.Sprint(query["max"]))
@@ -126,10 +132,16 @@ func readRecords[R interface{ partition() int }](b *Broker, topic string, option
 }
 
 // WaitForMessages waits until a topic has at least count records, and returns them.
-// The options are those of Records.
-func (b *Broker) WaitForMessages(topic string, count int, options ...Spec) []Record {
+func (b *Broker) WaitForMessages(topic string, count int) []Record {
+	b.t.Helper()
+	return b.WaitForMessagesWith(topic, count, nil)
+}
+
+// WaitForMessagesWith is like WaitForMessages, with options.
+// The options are those of RecordsWith.
+func (b *Broker) WaitForMessagesWith(topic string, count int, options Spec) []Record {
 	b.t.Helper()
 	var found records
-	b.wait("messages", Spec{"topic": topic, "count": count, "decode": true}.with(options...), &found)
+	b.wait("messages", Spec{"topic": topic, "count": count, "decode": true}.with(options), &found)
 	return found.Records
 }

@@ -12,11 +12,17 @@ type Request struct {
 }
 
 // Requests returns the journal's requests of an API, such as "Produce".
+func (b *Broker) Requests(api string) []Request {
+	b.t.Helper()
+	return b.RequestsWith(api, nil)
+}
+
+// RequestsWith is like Requests, with options.
 // The options are "clientId", "connection", "broker", "error" and "after".
-func (b *Broker) Requests(api string, options ...Spec) []Request {
+func (b *Broker) RequestsWith(api string, options Spec) []Request {
 	b.t.Helper()
 	var journal struct{ Entries []Request }
-	b.Call("GET", "/journal"+Spec{"all": true, "api": api}.with(options...).query(), nil, &journal)
+	b.Call("GET", "/journal"+Spec{"all": true, "api": api}.with(options).query(), nil, &journal)
 	return journal.Entries
 }
 
