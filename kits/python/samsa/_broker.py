@@ -9,8 +9,9 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from pathlib import Path
-from typing import Any
+from typing import Any, Optional, Union
 
+from ._async_waits import AsyncWaits
 from ._control import TOKEN_VARIABLE, given
 from ._errors import issue_warnings
 from ._faults import FaultOperations
@@ -34,28 +35,29 @@ PROJECT_LINE = re.compile(r"^its project file is ")
 class Samsa(SeedOperations, RecordOperations, FaultOperations):
     """A running broker. Use it in a ``with`` statement, or call :meth:`close`.
 
-    Results are dictionaries with the field names of samsa's control API.
+    Results are dictionaries with the field names of samsa's control API. Extra keyword arguments are sent
+    to that API in camel case. :mod:`samsa.typed` declares both.
     """
 
     # For an isolated broker: the broker that started it, and its path in that broker's control API.
-    _host: Samsa | None = None
+    _host: Optional[Samsa] = None
     _path = ""
     _is_closed = False
 
     def __init__(
         self,
         *options: str,
-        seed: Seed | Sequence[Seed] | None = None,
-        config: Mapping[str, Any] | None = None,
-        clock: str | None = None,
-        as_version: str | None = None,
+        seed: Union[Seed, Sequence[Seed], None] = None,
+        config: Optional[Mapping[str, Any]] = None,
+        clock: Optional[str] = None,
+        as_version: Optional[str] = None,
         tls: bool = False,
-        users: Mapping[str, str] | None = None,
-        iam_users: Mapping[str, str] | None = None,
+        users: Optional[Mapping[str, str]] = None,
+        iam_users: Optional[Mapping[str, str]] = None,
         schema_registry: bool = False,
-        control_token: str | None = None,
-        profile: str | None = None,
-        project: str | os.PathLike[str] | None = None,
+        control_token: Optional[str] = None,
+        profile: Optional[str] = None,
+        project: Union[str, os.PathLike[str], None] = None,
         fail_on_warnings: bool = False,
     ):
         """Starts a broker.
@@ -108,10 +110,10 @@ class Samsa(SeedOperations, RecordOperations, FaultOperations):
         try:
             output = self._process.read_until(PROJECT_LINE if has_project else LOGIN_LINE if tls else CONTROL_LINE)
             #: None without a schema registry.
-            self.schema_registry_url: str | None = next(iter(REGISTRY_LINE.findall(output)), None)
+            self.schema_registry_url: Optional[str] = next(iter(REGISTRY_LINE.findall(output)), None)
             self.control_url = CONTROL_LINE.findall(output)[0]
             #: Path of the CA certificate that clients must trust; None without TLS.
-            self.ca_file: str | None = None
+            self.ca_file: Optional[str] = None
             for properties in LOGIN_LINE.findall(output):
                 self._add_login(Path(properties).absolute())
             #: The ``host:port`` that clients connect to.
@@ -160,7 +162,12 @@ class Samsa(SeedOperations, RecordOperations, FaultOperations):
     def __exit__(self, *_: object) -> None:
         self.close()
 
-    def client_config(self, user: str | None = None, **more: Any) -> dict[str, Any]:
+    @property
+    def aio(self) -> AsyncWaits:
+        """The waits as coroutines, which do not block the event loop: ``await samsa.aio.wait_for_idle()``."""
+        return AsyncWaits(self)
+
+    def client_config(self, user: Optional[str] = None, **more: Any) -> dict[str, Any]:
         """Returns confluent-kafka settings with short reconnect backoffs.
 
         :param user: the user to authenticate as (default: the first of ``users``)
@@ -175,7 +182,7 @@ class Samsa(SeedOperations, RecordOperations, FaultOperations):
             **more,
         }
 
-    def _security(self, user: str | None) -> dict[str, str]:
+    def _security(self, user: Optional[str]) -> dict[str, str]:
         config: dict[str, str] = {}
         transport = "plaintext"
         if self.ca_file is not None:
@@ -197,7 +204,7 @@ class Samsa(SeedOperations, RecordOperations, FaultOperations):
         issue_warnings(self._request("POST", "/reset", query={"keep_topics": keep_topics}))
 
     @contextmanager
-    def test_scope(self, reset: str = "all", name: str | None = None) -> Iterator[Samsa]:
+    def test_scope(self, reset: str = "all", name: Optional[str] = None) -> Iterator[Samsa]:
         """Resets the broker, and reverts the block's seeds, faults and changes to the clock at its end.
 
         :param reset: ``"all"``, ``"keep-topics"`` or ``"none"``
@@ -225,7 +232,7 @@ class Samsa(SeedOperations, RecordOperations, FaultOperations):
         self.call("POST", f"/snapshots/{snapshot}/restore")
 
 
-def _token_in(options: Sequence[str]) -> str | None:
+def _token_in(options: Sequence[str]) -> Optional[str]:
     """Returns the value of the last ``--control-token`` option."""
     token = None
     for option, following in zip(options, [*options[1:], None]):

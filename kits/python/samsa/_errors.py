@@ -2,21 +2,24 @@
 
 from __future__ import annotations
 
-import inspect
 import json
+import re
+import sys
 import warnings
 from collections.abc import Mapping
-from typing import Any
+from typing import Any, Optional
 
 from ._names import python_advice, python_options
 
 __tracebackhide__ = True
 
+SKIPPED_WRITES = re.compile(r"Group .* skipped .*, which this test wrote")
+
 
 class SamsaError(Exception):
     """Raised when the broker rejects a request or a wait times out."""
 
-    def __init__(self, message: str, code: str | None = None):
+    def __init__(self, message: str, code: Optional[str] = None):
         super().__init__(message)
         #: Kafka's name for the error, such as ``UNKNOWN_TOPIC_OR_PARTITION``, or samsa's own.
         self.code = code
@@ -40,8 +43,23 @@ def parse_error(response: str, has_options: bool) -> SamsaError:
 
 def issue_warnings(result: Mapping[str, Any]) -> None:
     """Issues the warnings of a response at the line that called the kit."""
-    level, frame = 1, inspect.currentframe()
-    while frame is not None and frame.f_globals.get("__name__", "").startswith(("samsa._", "contextlib")):
+    level, frame = 1, sys._getframe()
+    while frame.f_back is not None and frame.f_globals.get("__name__", "").startswith(("samsa._", "contextlib")):
         level, frame = level + 1, frame.f_back
     for message in result.get("warnings", []):
-        warnings.warn(python_advice(message), SamsaWarning, stacklevel=level)
+        try:
+            warnings.warn(python_advice(message), SamsaWarning, stacklevel=level)
+        except SamsaWarning as warning:
+            # Correct tests can cause the other warnings, so a general filter such as "-W error" only shows them.
+            if SKIPPED_WRITES.match(message) or _has_specific_error_filter(str(warning)):
+                raise
+            warnings.showwarning(warning, SamsaWarning, frame.f_code.co_filename, frame.f_lineno)
+
+
+def _has_specific_error_filter(message: str) -> bool:
+    """Returns whether an ``error`` filter for this message names :class:`SamsaWarning`."""
+    return any(
+        pattern is None or pattern.match(message)
+        for action, pattern, category, _, _ in warnings.filters
+        if action == "error" and category is SamsaWarning
+    )

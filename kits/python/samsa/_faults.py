@@ -2,26 +2,16 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import Any
 
 from ._control import path_segment
-from ._options import (
-    FaultKind,
-    FaultOptions,
-    MemberFilter,
-    RecordFilter,
-    WaitOptions,
-)
 from ._waits import Waits
-
-if TYPE_CHECKING:
-    from typing_extensions import Unpack
 
 __tracebackhide__ = True
 
 
 class FaultOperations(Waits):
-    def fault(self, kind: FaultKind, **spec: Unpack[FaultOptions]) -> Fault:
+    def fault(self, kind: str, **spec: Any) -> Fault:
         """Injects a fault, which stays active until it is stopped or has fired ``times`` times::
 
         samsa.fault("error", api="Produce", error="NOT_LEADER_OR_FOLLOWER", times=2)
@@ -36,15 +26,15 @@ class FaultOperations(Waits):
         """Starts a rebalance of a group. Returns the number of members."""
         return int(self.call("POST", f"/groups/{path_segment(group_id)}/rebalance")["members"])
 
-    def evict(self, group_id: str, **members: Unpack[MemberFilter]) -> int:
+    def evict(self, group_id: str, **members: Any) -> int:
         """Removes members as a session timeout would, and returns their number."""
         return int(self._request("POST", f"/groups/{path_segment(group_id)}/evict", body=members)["members"])
 
-    def redeliver(self, group_id: str, **records: Unpack[RecordFilter]) -> int:
+    def redeliver(self, group_id: str, **records: Any) -> int:
         """Makes a group consume records again, and returns the number of partitions."""
         return int(self._request("POST", f"/groups/{path_segment(group_id)}/redeliver", body=records)["partitions"])
 
-    def expire_locks(self, group_id: str, **records: Unpack[RecordFilter]) -> int:
+    def expire_locks(self, group_id: str, **records: Any) -> int:
         """Expires a share group's acquisition locks."""
         return int(
             self._request("POST", f"/share-groups/{path_segment(group_id)}/expire-locks", body=records)["expired"]
@@ -71,7 +61,7 @@ class Fault:
         """How many times the fault has fired. Also works after :meth:`stop`."""
         return int(self._samsa.call("GET", f"/faults/{self._id}")["hits"])
 
-    def wait(self, hits: int = 1, **options: Unpack[WaitOptions]) -> None:
+    def wait(self, hits: int = 1, **options: Any) -> None:
         """Waits until the fault has fired ``hits`` times."""
         self._samsa._wait("fault", {"id": self._id, "hits": hits, **options})
 

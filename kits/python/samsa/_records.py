@@ -3,21 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, Union
 
 from ._control import ControlClient, given, path_segment
 from ._errors import SamsaError
 from ._names import json_names
-from ._options import (
-    JournalOptions,
-    RecordQuery,
-    SchemaOptions,
-    ShareQuery,
-)
-from ._results import GroupOffsets, JournalEntry, Record, ShareRecord, ShareState
-
-if TYPE_CHECKING:
-    from typing_extensions import Unpack
 
 __tracebackhide__ = True
 
@@ -27,7 +17,7 @@ ALL_RECORDS = 2**31 - 1
 
 
 class RecordOperations(ControlClient):
-    def produce(self, topic: str, *values: str | bytes | Mapping[str, Any], **schemas: Unpack[SchemaOptions]) -> None:
+    def produce(self, topic: str, *values: Union[str, bytes, Mapping[str, Any]], **schemas: Any) -> None:
         """Produces strings, bytes, or records such as ``{"key": "a", "value": b"b", "partition": 0}``.
 
         ``key_schema`` and ``value_schema`` name the subjects to serialize with (default: those of the topic's seed).
@@ -35,10 +25,10 @@ class RecordOperations(ControlClient):
         records = [value if isinstance(value, Mapping) else {"value": value} for value in values]
         self._request("POST", f"/topics/{path_segment(topic)}/records", body={**schemas, "records": records})
 
-    def records(self, topic: str, **options: Unpack[RecordQuery]) -> list[Record]:
+    def records(self, topic: str, **options: Any) -> list[dict[str, Any]]:
         """Returns all records visible to consumers, or at most ``max`` per partition."""
         path = f"/topics/{path_segment(topic)}/records"
-        records: list[Record] = []
+        records: list[dict[str, Any]] = []
         pending = [({"decode": True, **json_names(options)}, options.get("max", ALL_RECORDS))]
         while pending:
             query, left = pending.pop()
@@ -48,25 +38,23 @@ class RecordOperations(ControlClient):
                 pending += [({**query, **position}, left - PAGE_RECORDS) for position in page.get("next", [])]
         return sorted(records, key=lambda record: record["partition"])
 
-    def offsets(self, group_id: str) -> GroupOffsets:
+    def offsets(self, group_id: str) -> dict[str, Any]:
         """Returns a group's committed ``offsets`` and its ``lag``."""
-        return cast(GroupOffsets, self.call("GET", f"/groups/{path_segment(group_id)}/offsets"))
+        return dict(self.call("GET", f"/groups/{path_segment(group_id)}/offsets"))
 
     def lag(self, group_id: str) -> int:
         """Returns the total consumer lag of a group, in records."""
         lag = self.offsets(group_id)["lag"]
         if lag is None:
             raise SamsaError(f"The lag of group {group_id} is unknown: a partition has no leader")
-        return lag
+        return int(lag)
 
-    def share_records(
-        self, group_id: str, *, state: ShareState | None = None, **options: Unpack[ShareQuery]
-    ) -> list[ShareRecord]:
+    def share_records(self, group_id: str, *, state: Any = None, **options: Any) -> list[dict[str, Any]]:
         """Returns a share group's records with their ``state`` and ``deliveryCount``."""
         query = {"decode": True, "max": ALL_RECORDS, **given(state=state), **options}
         found = self._request("GET", f"/share-groups/{path_segment(group_id)}/records", query=query)
         return list(found["records"])
 
-    def requests(self, api: str | None = None, **match: Unpack[JournalOptions]) -> list[JournalEntry]:
+    def requests(self, api: Any = None, **match: Any) -> list[dict[str, Any]]:
         """Returns the journal's requests and responses."""
         return list(self._request("GET", "/journal", query={"all": True, **given(api=api), **match})["entries"])

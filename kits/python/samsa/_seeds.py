@@ -7,6 +7,7 @@ import json
 import os
 import subprocess
 from pathlib import Path
+from typing import Optional
 
 from ._control import TOKEN_VARIABLE, ControlClient, json_value, path_segment
 from ._errors import SamsaError
@@ -53,7 +54,7 @@ class SeedOperations(ControlClient):
         if not is_loaded:
             self._upload_seed(str(path), b"")
 
-    def _post_seed(self, content: bytes, media_type: str | None, topic: str) -> bool:
+    def _post_seed(self, content: bytes, media_type: Optional[str], topic: str) -> bool:
         """Sends a seed in one request. Returns False if it is binary, is too large or names other files."""
         if media_type is None or len(content) > MAX_BODY_BYTES or not _is_text(content):
             return False

@@ -6,17 +6,17 @@ from typing import Any
 
 import pytest
 
-from . import Samsa, SamsaError, SamsaOptions
+from . import Samsa, SamsaError
 
 
 @pytest.fixture(scope="session")
-def samsa_options() -> SamsaOptions:
+def samsa_options() -> dict[str, Any]:
     """Arguments of :class:`samsa.Samsa`. Override it in ``conftest.py``."""
     return {}
 
 
 @pytest.fixture(scope="session")
-def samsa_session(samsa_options: SamsaOptions) -> Iterator[Samsa]:
+def samsa_session(samsa_options: dict[str, Any]) -> Iterator[Samsa]:
     """The session's broker, started by the first test that uses it. A test with other options replaces it."""
     with Samsa(**samsa_options) as broker:
         yield broker

@@ -5,16 +5,16 @@ from typing import get_args
 
 import pytest
 
-import samsa as kit
-from samsa import Samsa, SamsaError, _options, _process
+from samsa import Samsa, SamsaError, _options, _process, typed
 from samsa._names import json_names
 
 
 def test_each_test_gets_the_options_of_its_directory(pytester):
     fixture = 'import pytest\n@pytest.fixture(scope="session")\n'
     pytester.makeconftest(fixture + "def service(samsa_session):\n  print('STARTED')\n  return samsa_session")
-    for profile in ["fast", "strict", "test"]:
-        directory = pytester.mkpydir(f"with_{profile}")
+    # Equal options of two directories keep the broker.
+    for number, profile in enumerate(["fast", "fast", "strict", "test"]):
+        directory = pytester.mkpydir(f"directory_{number}")
         if profile != "test":
             (directory / "conftest.py").write_text(f"{fixture}def samsa_options(): return dict(profile='{profile}')")
         tests = [
@@ -24,7 +24,7 @@ def test_each_test_gets_the_options_of_its_directory(pytester):
         tests.append("def test_same_broker(service, samsa): assert service is samsa")
         (directory / "test_profile.py").write_text("\n".join(tests))
     result = pytester.runpytest_subprocess("-s")
-    result.assert_outcomes(passed=12)
+    result.assert_outcomes(passed=16)
     assert result.stdout.str().count("STARTED") == 3
 
 
@@ -56,12 +56,12 @@ def test_types_match_the_control_api(samsa):
         return paths[path]["post"]["responses"]["200"]["content"]["application/json"]["schema"]
 
     for result, schema in [
-        (kit.Record, response("/wait/messages")["properties"]["records"]["items"]),
-        (kit.ShareRecord, response("/wait/share-records")["properties"]["records"]["items"]),
-        (kit.Group, response("/wait/group")),
-        (kit.Member, response("/wait/group")["properties"]["members"]["items"]),
-        (kit.CommittedOffset, response("/wait/commit")),
-        (kit.JournalEntry, response("/wait/request")),
+        (typed.Record, response("/wait/messages")["properties"]["records"]["items"]),
+        (typed.ShareRecord, response("/wait/share-records")["properties"]["records"]["items"]),
+        (typed.Group, response("/wait/group")),
+        (typed.Member, response("/wait/group")["properties"]["members"]["items"]),
+        (typed.CommittedOffset, response("/wait/commit")),
+        (typed.JournalEntry, response("/wait/request")),
     ]:
         assert set(result.__annotations__) == set(schema["properties"])
         assert result.__required_keys__ == set(schema["required"])
@@ -77,8 +77,8 @@ def test_types_match_the_control_api(samsa):
         ("/wait/request", _options.RequestOptions, {"api"}),
     ]:
         assert set(json_names(options.__annotations__)) | arguments == set(request(path))
-    assert set(get_args(kit.FaultKind)) == set(request("/faults")["kind"]["enum"])
-    assert list(kit.SamsaOptions.__annotations__) == inspect.getfullargspec(Samsa).kwonlyargs
+    assert set(get_args(typed.FaultKind)) == set(request("/faults")["kind"]["enum"])
+    assert list(typed.SamsaOptions.__annotations__) == inspect.getfullargspec(Samsa).kwonlyargs
 
 
 def test_an_older_executable_is_rejected(tmp_path, monkeypatch):

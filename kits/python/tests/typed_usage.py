@@ -4,7 +4,7 @@ import json
 
 from typing_extensions import assert_type
 
-from samsa import Samsa, SamsaOptions
+from samsa.typed import Samsa, SamsaOptions
 
 
 async def correct(options: SamsaOptions) -> None:
