@@ -19,7 +19,7 @@ import { delimiter, join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { GO_HEADER, goKitFiles } from './release/go.mjs'
 import { commandName, executableName, platforms } from './release/platforms.mjs'
-import { makeWheel } from './release/python.mjs'
+import { wheelName } from './release/python.mjs'
 import { version } from './release/version.mjs'
 
 const USAGE = `Usage: npm run kit -- java|python|go [--project DIR]
@@ -63,12 +63,15 @@ function run(command, args, cwd, advice = 'see its output above') {
   if (status !== 0) throw new KitError(`${command} ${args[0]} failed: ${error?.message ?? advice}`)
 }
 
-/** Builds release products, and returns the names of their files. */
-function build(out, ...products) {
+function runBuildScript(...args) {
   if (!existsSync(join(root, 'node_modules'))) run('npm', ['ci', '--ignore-scripts'], root)
   console.log(`Building samsa ${version} for ${platform}`)
-  const args = ['scripts/release.mjs', '--platform', platform, '--out', out, ...products]
   run(process.execPath, args, root)
+}
+
+/** Builds release products, and returns the names of their files. */
+function build(out, ...products) {
+  runBuildScript('scripts/release.mjs', '--platform', platform, '--out', out, ...products)
   return readdirSync(out).sort()
 }
 
@@ -101,14 +104,13 @@ for each in distributions(name="samsa"): print([entry.value for entry in each.en
   )
 }
 
-/** Builds the wheel into release/, where it stays, because `pip freeze` refers to its path. */
-function buildWheel(python) {
-  console.log(`Building samsa ${version} for ${platform}`)
-  try {
-    return makeWheel({ root, version, platform, out: join(root, 'release'), pythons: [python] })
-  } catch (error) {
-    throw new KitError(error.message)
-  }
+/** Builds the wheel into release/local, where it stays, because `pip freeze` refers to its path. */
+function buildWheel() {
+  const folder = join(root, 'release/local')
+  const wheel = join(folder, wheelName(version, platform))
+  mkdirSync(folder, { recursive: true })
+  runBuildScript('scripts/kit-wheel.mjs', wheel)
+  return wheel
 }
 
 function installPython({ project }) {
@@ -123,7 +125,7 @@ function installPython({ project }) {
   if (!hasPip && !works('uv', '--version'))
     throw new KitError(`${python} has no pip, and uv is not on the PATH`)
   const isUpgrade = hasFormerPythonKit(python)
-  const wheel = buildWheel(python)
+  const wheel = buildWheel()
   const advice =
     'activate a virtual environment, or pass --project with a directory that has a .venv'
   const pip = (...args) =>

@@ -95,6 +95,18 @@ t.test(
   },
 )
 
+t.test('a nested module affects the location only if the project has a copy', async (t) => {
+  const files = {
+    'go.mod': goProject()['go.mod'],
+    'e2e/go.mod': 'module example.com/e2e\n\ngo 1.24\n',
+    'e2e/shop_test.go': goProject('samsa')['shop_test.go'],
+  }
+  const addAndLocate = `${ADD_KIT} > /dev/null; ls */samsa/samsa.go`
+  t.equal(await shell(projectWith(t, files), addAndLocate, env), 'internal/samsa/samsa.go\n')
+  const withCopy = projectWith(t, { ...files, 'third_party/samsa/go.mod': 'module samsa\n' })
+  t.equal(await shell(withCopy, addAndLocate, env), 'third_party/samsa/samsa.go\n')
+})
+
 t.test('a clone runs its tests with the command from a git URL', async (t) => {
   const script = await documented('go', 'npm exec')
   t.match(await shell(clone, script, { GOBIN: temporaryDirectory(t), GOFLAGS: '-count=1' }), PASSED)

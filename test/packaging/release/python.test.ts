@@ -8,6 +8,10 @@ import { junitTests } from '../examples/report.js'
 import { released } from './built.js'
 
 const INSTALLING_MS = 300_000
+const DESCRIBE_DISTRIBUTION = `from importlib.metadata import distribution
+kit = distribution("samsa-kafka")
+print(kit.version, kit.requires, kit.metadata["Requires-Python"], kit.entry_points)
+print(sorted(file.name for file in kit.files))`
 
 t.test('the Python kit installs from its wheel and runs without Node', async (t) => {
   const folder = temporaryDirectory(t)
@@ -22,6 +26,18 @@ t.test('the Python kit installs from its wheel and runs without Node', async (t)
     args: ['-m', 'pytest', '--junitxml=report.xml'],
     env: { SAMSA_BEHAVIOURS, PATH: '/nowhere' },
     report: reportIn('report.xml', junitTests),
+  })
+  await t.test('pytest 7 gives each test the options of its directory', async (t) => {
+    await mustRun(python, ['-m', 'pip', 'install', '-q', 'pytest==7.4.4'], installing)
+    const args = ['-m', 'pytest', 'test_options.py', '-k', 'options_of_its_directory']
+    t.match(await runWithoutTap(python, args, installing), { code: 0, stdout: /1 passed/ })
+  })
+  await t.test('npm run kit installs the same distribution without a package index', async (t) => {
+    const describe = () => runWithoutTap(python, ['-c', DESCRIBE_DISTRIBUTION], installing)
+    const { stdout } = await describe()
+    const args = ['scripts/kit.mjs', 'python', '--project', folder]
+    await mustRun(process.execPath, args, { env: { PIP_NO_INDEX: '1' }, timeoutMs: INSTALLING_MS })
+    t.match(await describe(), { code: 0, stdout })
   })
 })
 

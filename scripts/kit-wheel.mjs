@@ -1,0 +1,63 @@
+// Usage: node scripts/kit-wheel.mjs FILE
+// Packs the Python kit for `npm run kit`, which must work without a Python package index.
+// All other builds use kits/python/pyproject.toml, and download its build backend.
+import { createHash } from 'node:crypto'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { zipSync } from 'fflate'
+import { buildExecutable } from './release/cached-executable.mjs'
+import { commandName, platforms } from './release/platforms.mjs'
+import { pythonVersion, version } from './release/version.mjs'
+
+/** With this origin, the high half of a zip entry's attributes is its Unix mode. */
+const UNIX = 3
+const platform = `${process.platform}-${process.arch}`
+const sources = join(import.meta.dirname, '../kits/python/samsa')
+const distribution = `samsa_kafka-${pythonVersion(version)}`
+const info = `${distribution}.dist-info`
+const command = `${distribution}.data/scripts/${commandName(platform)}`
+
+const METADATA = `Metadata-Version: 2.4
+Name: samsa-kafka
+Version: ${pythonVersion(version)}
+License-Expression: Apache-2.0
+Requires-Python: >=3.9
+`
+const WHEEL = `Wheel-Version: 1.0
+Generator: samsa
+Root-Is-Purelib: false
+Tag: py3-none-${platforms[platform].wheel}
+`
+
+/** Returns the contents of the wheel by file name. */
+function wheelFiles({ executable, licences }) {
+  const files = new Map([[command, readFileSync(executable)]])
+  for (const name of readdirSync(sources).filter((each) => /\.(py|typed)$/.test(each))) {
+    files.set(`samsa/${name}`, readFileSync(join(sources, name)))
+  }
+  for (const [name, path] of Object.entries(licences)) {
+    files.set(`${info}/licenses/${name}`, readFileSync(path))
+  }
+  files.set(`${info}/METADATA`, METADATA)
+  files.set(`${info}/WHEEL`, WHEEL)
+  files.set(`${info}/entry_points.txt`, '[pytest11]\nsamsa = samsa.pytest_plugin\n')
+  const checksums = [...files].map(([name, content]) => {
+    const hash = createHash('sha256').update(content).digest('base64url')
+    return `${name},sha256=${hash},${Buffer.byteLength(content)}\n`
+  })
+  return files.set(`${info}/RECORD`, `${checksums.join('')}${info}/RECORD,,\n`)
+}
+
+const folder = mkdtempSync(join(tmpdir(), 'samsa-wheel-'))
+try {
+  const entries = {}
+  for (const [name, content] of wheelFiles(await buildExecutable(platform, folder))) {
+    const mode = name === command ? 0o100755 : 0o100644
+    entries[name] = [Buffer.from(content), { os: UNIX, attrs: mode << 16 }]
+  }
+  // `pip freeze` includes the wheel's checksum, so the timestamp is fixed.
+  writeFileSync(process.argv[2], zipSync(entries, { level: 1, mtime: new Date(1980, 0, 2) }))
+} finally {
+  rmSync(folder, { recursive: true, force: true })
+}
