@@ -74,8 +74,13 @@ export function warnProcess(message: string): void {
 
 /** Prints a warning to stderr. Unlike {@link warnProcess}, it reaches neither `warning` listeners nor `console`. */
 export function printWarning(message: string): void {
-  // Node defines this property for --no-warnings.
-  const isDisabled = 'noProcessWarnings' in process || process.env.NODE_NO_WARNINGS === '1'
   // A browser has no stderr.
-  if (!isDisabled) process.stderr?.write(`SamsaWarning: ${message}\n`)
+  if (process.stderr === undefined || areWarningsDisabled()) return
+  process.stderr.write(`SamsaWarning: ${message}\n`)
+}
+
+function areWarningsDisabled(): boolean {
+  if (process.env.NODE_NO_WARNINGS === '1') return true
+  const options = [...process.execArgv, process.env.NODE_OPTIONS].join(' ')
+  return /--no-warnings|--disable-warning[= ]SamsaWarning/.test(options)
 }
