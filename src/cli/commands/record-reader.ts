@@ -254,9 +254,7 @@ async function queryPartitions(call: CommandContext, reading: Reading): Promise<
 }
 
 const exceedsResultLimit = (error: unknown): boolean =>
-  error instanceof ControlApiError
-    ? error.code === 'MESSAGE_TOO_LARGE'
-    : error instanceof KafkaError && error.code === ErrorCode.MESSAGE_TOO_LARGE
+  error instanceof ControlApiError && error.code === 'MESSAGE_TOO_LARGE'
 
 /** Fetches up to `max` records of each partition, without the size limit that protects a broker's heap. */
 async function firstRecords(

@@ -12,7 +12,7 @@ import { ConfigResourceType } from '../../metadata/config/resource.js'
 import { describeGroup, groupIds } from '../../observe/inspect/groups.js'
 import { InspectedGroup } from '../../observe/inspect/inspected-group.js'
 import { shareProgress } from '../../observe/inspect/share-groups.js'
-import { TopicRecords, withHeapLimit } from '../../observe/inspect/topic-records.js'
+import { TopicRecords } from '../../observe/inspect/topic-records.js'
 import { transactionViews } from '../../observe/inspect/transactions.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import type { RecordSeed } from '../../record-io/values/record-seed.js'
@@ -118,9 +118,7 @@ export class KafkaOperations implements Operations {
       return (await partitionViews(this.brokers, [name])).get(name)!
     }
     const topic = new TopicRecords({ name, partitions }, () => this.brokers, this.clock)
-    const found = await topic.all(
-      withHeapLimit({ ...query, max: query.max ?? DEFAULT_MAX_RECORDS }),
-    )
+    const found = await topic.all({ ...query, max: query.max ?? DEFAULT_MAX_RECORDS })
     return { records: found.map(recordModel) }
   }
 
