@@ -100,7 +100,14 @@ export class TestTopic extends InspectedTopic implements TestedTopic {
     }
     const serialized = await this.#serialize('value', await this.#serialize('key', seeds))
     const registry = () => this.options.instruments.schemas.get()
-    const loader = new SeedLoader({ running: usable(), admin: new Admin(usable), nowMs, registry })
+    const loader = new SeedLoader({
+      running: usable(),
+      admin: new Admin(usable),
+      nowMs,
+      registry,
+      // A single record cannot be written in part.
+      skipsValidation: records.length === 1,
+    })
     // Unlike a seed, a producer does not get more partitions by naming them.
     const created = this.exists() ? {} : { partitions: config.current.get('num.partitions') }
     await loader.apply({ topics: { [this.name]: { ...created, records: serialized } } })

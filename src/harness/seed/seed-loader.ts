@@ -43,6 +43,8 @@ export interface SeedLoaderOptions {
   readonly registry?: () => Promise<SchemaRegistry>
   /** Receives the open transactions, which the caller then writes (default: the loader does). */
   readonly deferOpen?: (run: RecordRun) => void
+  /** Leaves schema validation to the broker. The check in advance reads all schemas. */
+  readonly skipsValidation?: boolean
 }
 
 /** Applies seeds through ordinary Kafka requests. */
@@ -192,8 +194,8 @@ export class SeedLoader {
     records: RecordImport,
     targets: ReadonlyMap<string, ImportTopic>,
   ): Promise<string[]> {
-    const { running, registry } = this.options
-    if (targets.size === 0) return []
+    const { running, registry, skipsValidation } = this.options
+    if (skipsValidation || targets.size === 0) return []
     const { own } = running.services.config.current
     if (!own.get('samsa.schema.validation.enable')) return []
     const settings = { isEnabled: true, decodes: own.get('samsa.schema.validation.payload.enable') }
