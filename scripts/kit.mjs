@@ -109,7 +109,7 @@ function buildWheel() {
   const folder = join(root, 'release/local')
   const wheel = join(folder, wheelName(version, platform))
   mkdirSync(folder, { recursive: true })
-  runBuildScript('scripts/kit-wheel.mjs', wheel)
+  runBuildScript('scripts/release/pack-wheel.mjs', platform, wheel)
   return wheel
 }
 

@@ -1,4 +1,4 @@
-import { spawnSync } from 'node:child_process'
+import { execFileSync, spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { platforms } from './platforms.mjs'
 import { pythonVersion } from './version.mjs'
@@ -8,10 +8,12 @@ export const wheelName = (version, platform) =>
 
 /**
  * Builds a platform's wheel from `kits/python/pyproject.toml` with pip, or else with uv, and returns its path.
- * `pythons` are the interpreters in which to look for pip.
+ * Without them or a package index, it packs the same files itself.
  */
-export function makeWheel({ root, version, platform, out, pythons = ['python3', 'python'] }) {
-  const python = pythons.find((each) => spawnSync(each, ['-m', 'pip', '--version']).status === 0)
+export function makeWheel({ root, version, platform, out }) {
+  const wheel = join(out, wheelName(version, platform))
+  const hasPip = (python) => spawnSync(python, ['-m', 'pip', '--version']).status === 0
+  const python = ['python3', 'python'].find(hasPip)
   const [command, ...args] =
     python === undefined
       ? ['uv', 'build', '--wheel', '--out-dir', out]
@@ -21,8 +23,10 @@ export function makeWheel({ root, version, platform, out, pythons = ['python3', 
     stdio: ['ignore', 'inherit', 'inherit'],
   })
   if (status !== 0) {
-    const cause = error ? 'it requires Python 3.9 or later with pip, or uv' : 'see the output above'
-    throw new Error(`Failed to build the wheel: ${cause}`)
+    const cause = error ? 'Neither pip nor uv is available' : 'The build backend failed (see above)'
+    console.warn(`${cause}, so the wheel is packed with minimal metadata`)
+    const script = join(import.meta.dirname, 'pack-wheel.mjs')
+    execFileSync(process.execPath, [script, platform, wheel], { stdio: 'inherit' })
   }
-  return join(out, wheelName(version, platform))
+  return wheel
 }

@@ -1,5 +1,6 @@
-import { cpSync, existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { strFromU8, unzipSync } from 'fflate'
 import t from 'tap'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { reportIn, SAMSA_BEHAVIOURS, tryExample } from '../examples/example.js'
@@ -13,6 +14,11 @@ kit = distribution("samsa-kafka")
 print(kit.version, kit.requires, kit.metadata["Requires-Python"], kit.entry_points)
 print(sorted(file.name for file in kit.files))`
 
+function wheelMetadata(wheel: string): string {
+  const files = unzipSync(readFileSync(wheel), { filter: ({ name }) => name.endsWith('/WHEEL') })
+  return strFromU8(Object.values(files)[0]!)
+}
+
 t.test('the Python kit installs from its wheel and runs without Node', async (t) => {
   const folder = temporaryDirectory(t)
   const python = join(folder, '.venv/bin/python')
@@ -20,6 +26,7 @@ t.test('the Python kit installs from its wheel and runs without Node', async (t)
   await mustRun('python3', ['-m', 'venv', '.venv'], installing)
   const wheel = await released('python')
   await mustRun(python, ['-m', 'pip', 'install', '-q', 'pytest', wheel], installing)
+  t.match(wheelMetadata(wheel), /Generator: hatchling/)
   cpSync('kits/python/tests', folder, { recursive: true })
   await tryExample(t, folder, {
     command: python,
@@ -39,6 +46,16 @@ t.test('the Python kit installs from its wheel and runs without Node', async (t)
     await mustRun(process.execPath, args, { env: { PIP_NO_INDEX: '1' }, timeoutMs: INSTALLING_MS })
     t.match(await describe(), { code: 0, stdout })
   })
+})
+
+t.test('npm run release builds a wheel without a package index, and warns', async (t) => {
+  const out = temporaryDirectory(t)
+  const platform = `${process.platform}-${process.arch}`
+  const args = ['scripts/release.mjs', 'python', '--platform', platform, '--out', out]
+  const options = { env: { PIP_NO_INDEX: '1' }, timeoutMs: INSTALLING_MS }
+  const result = await runWithoutTap(process.execPath, args, options)
+  t.match(result, { code: 0, stderr: /packed with minimal metadata/ })
+  t.match(wheelMetadata(join(out, readdirSync(out)[0]!)), /Generator: samsa/)
 })
 
 t.test('npm run kit replaces its former distribution, but not an unrelated one', async (t) => {

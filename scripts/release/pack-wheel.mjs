@@ -1,19 +1,19 @@
-// Usage: node scripts/kit-wheel.mjs FILE
-// Packs the Python kit for `npm run kit`, which must work without a Python package index.
-// All other builds use kits/python/pyproject.toml, and download its build backend.
+// Usage: node scripts/release/pack-wheel.mjs PLATFORM FILE
+// Packs the Python kit without Python or a package index: for `npm run kit`, and for a release on a machine
+// that lacks them. All other builds use kits/python/pyproject.toml, and download its build backend.
 import { createHash } from 'node:crypto'
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { zipSync } from 'fflate'
-import { buildExecutable } from './release/cached-executable.mjs'
-import { commandName, platforms } from './release/platforms.mjs'
-import { pythonVersion, version } from './release/version.mjs'
+import { buildExecutable } from './cached-executable.mjs'
+import { commandName, platforms } from './platforms.mjs'
+import { pythonVersion, version } from './version.mjs'
 
 /** With this origin, the high half of a zip entry's attributes is its Unix mode. */
 const UNIX = 3
-const platform = `${process.platform}-${process.arch}`
-const sources = join(import.meta.dirname, '../kits/python/samsa')
+const [platform, path] = process.argv.slice(2)
+const sources = join(import.meta.dirname, '../../kits/python/samsa')
 const distribution = `samsa_kafka-${pythonVersion(version)}`
 const info = `${distribution}.dist-info`
 const command = `${distribution}.data/scripts/${commandName(platform)}`
@@ -32,7 +32,8 @@ Tag: py3-none-${platforms[platform].wheel}
 
 /** Returns the contents of the wheel by file name. */
 function wheelFiles({ executable, licences }) {
-  const files = new Map([[command, readFileSync(executable)]])
+  const files = new Map()
+  files.set(command, readFileSync(executable))
   for (const name of readdirSync(sources).filter((each) => /\.(py|typed)$/.test(each))) {
     files.set(`samsa/${name}`, readFileSync(join(sources, name)))
   }
@@ -57,7 +58,7 @@ try {
     entries[name] = [Buffer.from(content), { os: UNIX, attrs: mode << 16 }]
   }
   // `pip freeze` includes the wheel's checksum, so the timestamp is fixed.
-  writeFileSync(process.argv[2], zipSync(entries, { level: 1, mtime: new Date(1980, 0, 2) }))
+  writeFileSync(path, zipSync(entries, { level: 1, mtime: new Date(1980, 0, 2) }))
 } finally {
   rmSync(folder, { recursive: true, force: true })
 }
