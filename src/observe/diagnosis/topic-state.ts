@@ -2,7 +2,7 @@ import type { Brokers } from '../../client/brokers.js'
 import { fetchMetadata } from '../../client/metadata.js'
 import type { TopicPartition } from '../../protocol/topic-partition.js'
 import { type PartitionOffsets, partitionIndexes, partitionOffsets } from '../inspect/offsets.js'
-import { readRecords } from '../inspect/records.js'
+import { readRetainedRecords } from '../inspect/records.js'
 
 /** Maximum number of partitions whose offsets are queried. */
 const MAX_PARTITIONS = 5000
@@ -60,7 +60,7 @@ export class AbortedPartitions {
     const hasRecord = async (isolation: 'read_committed' | 'read_uncommitted') => {
       let isFound = false
       const range = { topic, partition, logStartOffset, endOffset, isolation }
-      await readRecords(brokers.leader(topic, partition), range, () => {
+      await readRetainedRecords(brokers.leader(topic, partition), range, () => {
         isFound = true
         return false
       })
@@ -90,7 +90,7 @@ export async function countRecords(
       endOffset,
       isolation: 'read_uncommitted',
     } as const
-    await readRecords(brokers.leader(topic, partition), range, () => {
+    await readRetainedRecords(brokers.leader(topic, partition), range, () => {
       count++
       return true
     })

@@ -1,4 +1,5 @@
 import type { HeaderView, RecordQuery, RecordView } from '../../admin/views.js'
+import { EARLIEST, timestampQuery } from '../../client/list-offsets.js'
 import type { RequestClient } from '../../client/node-client.js'
 import { WorkBudget } from '../../env/time/scheduler.js'
 import { base64IfBinary } from '../../http/json.js'
@@ -86,6 +87,22 @@ export async function readRecords(
   return offset
 }
 
+/** Reads like {@link readRecords}, but skips the records that were deleted after the range was determined. */
+export async function readRetainedRecords(
+  leader: RequestClient,
+  range: PartitionRead,
+  visit: Visit,
+): Promise<number> {
+  try {
+    return await readRecords(leader, range, visit)
+  } catch (error) {
+    if (!(error instanceof KafkaError) || error.code !== ErrorCode.OFFSET_OUT_OF_RANGE) throw error
+    const [start] = await timestampQuery(EARLIEST)(leader, [range])
+    if (start === undefined || start.offset <= range.logStartOffset) throw error
+    return readRetainedRecords(leader, { ...range, logStartOffset: start.offset }, visit)
+  }
+}
+
 /**
  * Fetches from one partition without waiting for new records.
  *
@@ -127,8 +144,9 @@ export async function hasUnread(
     isFound = true
     return false
   }
-  const from = await readRecords(leader, { ...range, isolation: 'read_committed' }, find)
-  if (!isFound) await readRecords(leader, { ...range, from, isolation: 'read_uncommitted' }, find)
+  const from = await readRetainedRecords(leader, { ...range, isolation: 'read_committed' }, find)
+  if (isFound) return true
+  await readRetainedRecords(leader, { ...range, from, isolation: 'read_uncommitted' }, find)
   return isFound
 }
 
