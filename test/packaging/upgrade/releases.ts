@@ -13,6 +13,7 @@ export const RELEASES = [
   '9d296d84',
   'f21dfa92',
   '7f9eb37b',
+  'db2e462a',
 ] as const
 export type Release = (typeof RELEASES)[number]
 
