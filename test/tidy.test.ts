@@ -50,7 +50,7 @@ const MAX_FUNCTION_LINES = 70
 const LONG_FUNCTIONS: Record<string, string> = {}
 /** Files outside src/env that may access the system, and why. */
 const SYSTEM_ACCESS_EXCEPTIONS: Record<string, string> = {
-  'src/cli/terminal.ts': 'writes the output of the CLI',
+  'src/cli/terminal/terminal.ts': 'writes the output of the CLI',
 }
 
 const filesOf = (folder: string): string[] =>

@@ -5,14 +5,14 @@ import { build } from 'esbuild'
 
 /** Targets of `import()` that the client bundle omits. `src/cli/client-bundle.ts` lists its commands. */
 const OMITTED_FROM_CLIENT = [
-  'src/cli/start.js',
-  'src/cli/container.js',
-  'src/cli/decode/',
-  'src/cli/log.js',
-  'src/cli/playground-site.js',
-  'src/cli/project/init.js',
+  'src/cli/start/start.js',
+  'src/cli/start/options/container.js',
+  'src/cli/commands/traffic/decode/',
+  'src/cli/terminal/log.js',
+  'src/cli/commands/labs/playground-site.js',
+  'src/cli/commands/init/init.js',
   'src/cli/storage/',
-  'src/cli/tap/',
+  'src/cli/commands/traffic/open-tap.js',
   'src/cli/tools/run.js',
   'src/cli/tools/server-start.js',
   'src/console/',

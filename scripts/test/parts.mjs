@@ -23,7 +23,7 @@ const slowSimulations = ['simulation/cluster/cluster', 'simulation/storage/stora
 const jsonSchemaPairs = ['unit/schema-registry/json/many-pairs']
 const protobufPairs = ['unit/schema-registry/protobuf/many-pairs']
 const slowUnit = [
-  'unit/cli/table',
+  'unit/cli/terminal/table',
   'unit/harness/faults/error-faults',
   'unit/protocol/codec-backends',
   'unit/protocol/mistakes/diagnose',

@@ -1,7 +1,9 @@
 import { parseAddress } from '../env/net/address-text.js'
 import type { CompiledScript } from '../env/process/compiled-script.js'
+import { UsageError } from './parsing/usage.js'
 import { type Invocation, parseCommandLine } from './program.js'
-import { exitProcess } from './signals.js'
+import { welcome } from './start/welcome.js'
+import { exitProcess } from './terminal/signals.js'
 import {
   escapeControls,
   exitOnClosedStdout,
@@ -12,9 +14,7 @@ import {
   printError,
   printStderr,
   writeStdout,
-} from './terminal.js'
-import { UsageError } from './usage.js'
-import { welcome } from './welcome.js'
+} from './terminal/terminal.js'
 
 /** Defined by the build. */
 declare const SAMSA_VERSION: string
@@ -29,7 +29,7 @@ async function run(given: readonly string[], bundle?: CompiledScript): Promise<n
   const args = script?.serverStartArguments(given) ?? given
   const invocation = await parseCommandLine(args)
   if (invocation.kind === 'start' && !invocation.args.background) {
-    const { start } = await import('./start.js')
+    const { start } = await import('./start/start.js')
     const readyLines = (await script?.kafkaReadyLines(invocation.args)) ?? []
     return start(invocation.args, () => {
       bundle?.saveOnExit('start', () => true)
@@ -48,7 +48,7 @@ async function run(given: readonly string[], bundle?: CompiledScript): Promise<n
   else if (invocation.kind === 'start')
     lines = await startInBackground(args, invocation.args.projectNote)
   else if (invocation.kind === 'client') {
-    const { runClientCommand } = await import('./commands/run.js')
+    const { runClientCommand } = await import('./run.js')
     // Notices come after the output, where the user sees them, unless the output never ends.
     const notify =
       invocation.parsed.has('follow') || invocation.form.words === 'consume'
@@ -60,7 +60,7 @@ async function run(given: readonly string[], bundle?: CompiledScript): Promise<n
     const streams = { write: writeStdout, notify, setExitCode, isTerminal: isStdoutTerminal() }
     lines = await runClientCommand(invocation, process.env, print, streams)
   } else if (invocation.kind === 'completion') {
-    const { completion } = await import('./commands/completion.js')
+    const { completion } = await import('./completion.js')
     lines = await completion(invocation.args, process.env)
   } else {
     const { runTool } = await import('./tools/run.js')
@@ -93,8 +93,8 @@ async function startInBackground(
   args: readonly string[],
   projectNote: string | undefined,
 ): Promise<readonly string[]> {
-  const { launch } = await import('./background/launch.js')
-  const { findConsoleUrl } = await import('./console-discovery.js')
+  const { launch } = await import('./start/launch.js')
+  const { findConsoleUrl } = await import('./discovery/console-discovery.js')
   const foreground = args.filter((each) => each !== BACKGROUND)
   const { directories, controlUrl, schemaRegistryUrl, logins, ...state } = await launch(
     foreground,

@@ -1,8 +1,7 @@
 // The command tree. Only the definition of the invoked command is loaded.
 
-import { START, type StartArguments } from './arguments.js'
-import { nounAdvice, resolveAliases } from './command-aliases.js'
-import type { CommandForm } from './commands/command.js'
+import type { CommandForm } from './context/command.js'
+import { nounAdvice, resolveAliases } from './parsing/command-aliases.js'
 import {
   type CommandDefinition,
   createRootCommand,
@@ -11,9 +10,10 @@ import {
   type ParsedArguments,
   parseCommand,
   selectForm,
-} from './parser.js'
-import { resolveStartArguments } from './project/start-arguments.js'
-import { suggestion, UsageError } from './usage.js'
+} from './parsing/parser.js'
+import { suggestion, UsageError } from './parsing/usage.js'
+import { START, type StartArguments } from './start/options/arguments.js'
+import { resolveStartArguments } from './start/options/resolve-arguments.js'
 
 /** Summaries for the top-level help, by heading. */
 const SUMMARIES: Readonly<Record<string, Readonly<Record<string, string>>>> = {

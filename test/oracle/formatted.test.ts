@@ -3,7 +3,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
-import { runCommand } from '../../src/cli/commands/run.js'
+import { runCommand } from '../../src/cli/run.js'
 import { runTool as runOwnTool } from '../../src/cli/tools/run.js'
 import {
   type ApacheKafkaOptions,

@@ -1,4 +1,4 @@
-import { sectionLines } from '../../../src/cli/decode/lines.js'
+import { sectionLines } from '../../../src/cli/commands/traffic/decode/lines.js'
 import type { Api } from '../../../src/protocol/apis.js'
 import { requestHeaderVersion, responseHeaderVersion } from '../../../src/protocol/codec/headers.js'
 import type { Versions } from '../../../src/protocol/codec/index.js'

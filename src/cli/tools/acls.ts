@@ -9,7 +9,7 @@ import type { RequestClient } from '../../client/node-client.js'
 import { aclCode, aclName } from '../../security/acl/acl-codes.js'
 import { CLUSTER_NAME } from '../../security/authorizer.js'
 import { groupBy } from '../../util/group-by.js'
-import { inputLines } from '../input-lines.js'
+import { inputLines } from '../terminal/input-lines.js'
 import { javaMessage } from './java.js'
 import {
   CONNECTION_OPTIONS,

@@ -6,9 +6,9 @@ import { parseProperties } from '../../protocol/java/properties.js'
 import { isDefaultClass } from '../../security/sasl/default-classes.js'
 import { parseJaasFile } from '../../security/sasl/jaas-config.js'
 import { textOrLatin1 } from '../../util/text.js'
-import { readClientConfig } from '../commands/command-config.js'
-import { jaasFileIn } from '../container.js'
-import type { Environment } from '../environment.js'
+import { readClientConfig } from '../context/command-config.js'
+import type { Environment } from '../parsing/environment.js'
+import { jaasFileIn } from '../start/options/container.js'
 import { ToolError, type ToolOptions } from './options.js'
 
 type Properties = ReadonlyMap<string, string>

@@ -1,6 +1,6 @@
 import { UnreachableError } from '../../client/cluster-client.js'
 import { pause, systemClock } from '../../env/time/clock.js'
-import { LazyConnections } from '../commands/connections.js'
+import { LazyConnections } from '../context/connections.js'
 import { integerProperty } from './client-properties.js'
 import { ToolError } from './options.js'
 import type { ToolCall } from './tool.js'

@@ -1,4 +1,4 @@
-import { wrapText } from '../terminal.js'
+import { wrapText } from '../terminal/terminal.js'
 
 /** A tool failure with a user-facing message. */
 export class ToolError extends Error {

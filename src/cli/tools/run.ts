@@ -1,6 +1,11 @@
 import type { SchemaType } from '../../schema-registry/model.js'
-import { onStopSignal } from '../signals.js'
-import { inputBytes, isStdinTerminal, isStdoutTerminal, tryWriteStdout } from '../terminal.js'
+import { onStopSignal } from '../terminal/signals.js'
+import {
+  inputBytes,
+  isStdinTerminal,
+  isStdoutTerminal,
+  tryWriteStdout,
+} from '../terminal/terminal.js'
 import { aclsTool } from './acls.js'
 import { ADMIN_CLIENT, checkClientProperties, clientProperties } from './client-properties.js'
 import { clusterTool } from './cluster.js'

@@ -1,7 +1,7 @@
 import type { RequestClient } from '../../client/node-client.js'
 import type { KafkaOperations } from '../../harness/control/kafka-operations.js'
 import type { SchemaType } from '../../schema-registry/model.js'
-import type { Environment } from '../environment.js'
+import type { Environment } from '../parsing/environment.js'
 import type { ClientKind } from './client-properties.js'
 import type { OptionTable, ToolOptions } from './options.js'
 import type { Syntax } from './syntax.js'

@@ -4,10 +4,10 @@
 import { once } from 'node:events'
 import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { createInterface } from 'node:readline'
-import { buildConfiguration } from '../../../src/cli/configuration.js'
-import { createLogger } from '../../../src/cli/log.js'
-import { startPlainBroker, startPlainController } from '../../../src/cli/plain-node.js'
 import { parseCommandLine } from '../../../src/cli/program.js'
+import { buildConfiguration } from '../../../src/cli/start/options/configuration.js'
+import { startPlainBroker, startPlainController } from '../../../src/cli/start/plain-node.js'
+import { createLogger } from '../../../src/cli/terminal/log.js'
 import { NodeDisk } from '../../../src/env/disk/node-disk.js'
 
 async function runNode(socket: Socket): Promise<void> {

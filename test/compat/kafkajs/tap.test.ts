@@ -1,6 +1,6 @@
 import { Kafka, type KafkaConfig } from 'kafkajs'
 import t from 'tap'
-import { openTap } from '../../../src/cli/tap/open-tap.js'
+import { openTap } from '../../../src/cli/commands/traffic/open-tap.js'
 import { silentLogger } from '../../../src/env/logger.js'
 import { systemNetwork } from '../../../src/env/net/node-network.js'
 import { preciseNow, systemClock } from '../../../src/env/time/clock.js'

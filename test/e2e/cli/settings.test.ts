@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import t, { type Test } from 'tap'
-import { runCommand } from '../../../src/cli/commands/run.js'
+import { runCommand } from '../../../src/cli/run.js'
 import { loadConsole } from '../../../src/console/load-console.js'
 import { parseAddress } from '../../../src/env/net/address-text.js'
 import { TestBroker } from '../../../src/harness/api/test-broker.js'

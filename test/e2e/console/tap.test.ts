@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer } from 'node:net'
 import t from 'tap'
-import { openTap } from '../../../src/cli/tap/open-tap.js'
+import { openTap } from '../../../src/cli/commands/traffic/open-tap.js'
 import { silentLogger } from '../../../src/env/logger.js'
 import { startCluster } from '../../../src/index.js'
 import { clientOf, producerOf } from '../../support/clients/kafkajs.js'

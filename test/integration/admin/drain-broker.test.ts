@@ -1,6 +1,6 @@
 import t from 'tap'
 import { type DrainOptions, planDrain } from '../../../src/admin/drain-broker.js'
-import { runCommand } from '../../../src/cli/commands/run.js'
+import { runCommand } from '../../../src/cli/run.js'
 import { ErrorCode } from '../../../src/protocol/errors.js'
 import { startKafka, startKafkaCluster } from '../../support/client/kafka-fixture.js'
 import { until } from '../../support/until.js'

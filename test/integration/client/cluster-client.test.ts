@@ -1,7 +1,7 @@
 import { type AddressInfo, createServer } from 'node:net'
 import t from 'tap'
-import { LazyConnections } from '../../../src/cli/commands/connections.js'
-import { runCommand } from '../../../src/cli/commands/run.js'
+import { LazyConnections } from '../../../src/cli/context/connections.js'
+import { runCommand } from '../../../src/cli/run.js'
 import { assertMatch, containing } from '../../support/assert-match.js'
 import {
   restartDuringRequest,

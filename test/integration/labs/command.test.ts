@@ -1,6 +1,6 @@
 import t from 'tap'
-import { runCommand } from '../../../src/cli/commands/run.js'
-import { UsageError } from '../../../src/cli/usage.js'
+import { UsageError } from '../../../src/cli/parsing/usage.js'
+import { runCommand } from '../../../src/cli/run.js'
 import { labs } from '../../../src/labs/index.js'
 import { assertMatch } from '../../support/assert-match.js'
 

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { plain, terminalNarrator } from '../../../src/cli/lab-narrator.js'
+import { plain, terminalNarrator } from '../../../src/cli/commands/labs/lab-narrator.js'
 import { answer, bars, claim, rows, table, text } from '../../../src/labs/finding.js'
 import type { Lab } from '../../../src/labs/lab.js'
 import { LabFailure, runLab } from '../../../src/labs/run-lab.js'

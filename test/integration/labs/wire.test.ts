@@ -1,5 +1,5 @@
 import t from 'tap'
-import { runCommand } from '../../../src/cli/commands/run.js'
+import { runCommand } from '../../../src/cli/run.js'
 import { Stage } from '../../../src/labs/stage.js'
 import { annotate, fieldsOf, request } from '../../../src/labs/wire/frame.js'
 import { sendBytes } from '../../../src/labs/wire/send.js'

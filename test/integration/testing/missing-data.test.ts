@@ -1,5 +1,5 @@
 import t, { type Test } from 'tap'
-import { runCommand } from '../../../src/cli/commands/run.js'
+import { runCommand } from '../../../src/cli/run.js'
 import { silentLogger } from '../../../src/env/logger.js'
 import { startBroker, startCluster } from '../../../src/index.js'
 import { containing } from '../../support/assert-match.js'

@@ -1,4 +1,4 @@
-import { LazyConnections } from '../../../src/cli/commands/connections.js'
+import { LazyConnections } from '../../../src/cli/context/connections.js'
 import type { KafkaOperations } from '../../../src/harness/control/kafka-operations.js'
 import {
   type BrokerOptions,

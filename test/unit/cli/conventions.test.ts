@@ -1,12 +1,12 @@
 // Checks every command against the section "Conventions" of docs/reference/cli.md.
 import { readFileSync } from 'node:fs'
 import t from 'tap'
-import { PHRASES, synonymsOf } from '../../../src/cli/command-aliases.js'
-import { completion } from '../../../src/cli/commands/completion.js'
-import { spellingEntries } from '../../../src/cli/options.js'
-import { placeholderName } from '../../../src/cli/parser.js'
+import { completion } from '../../../src/cli/completion.js'
+import { PHRASES, synonymsOf } from '../../../src/cli/parsing/command-aliases.js'
+import { spellingEntries } from '../../../src/cli/parsing/options.js'
+import { placeholderName } from '../../../src/cli/parsing/parser.js'
+import { UsageError } from '../../../src/cli/parsing/usage.js'
 import { COMMAND_NAMES, loadDefinition, parseCommandLine } from '../../../src/cli/program.js'
-import { UsageError } from '../../../src/cli/usage.js'
 import { containing } from '../../support/assert-match.js'
 
 const manual = readFileSync('docs/reference/cli.md', 'utf8')

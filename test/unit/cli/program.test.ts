@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs'
 import { posix } from 'node:path'
 import t from 'tap'
-import { completion } from '../../../src/cli/commands/completion.js'
+import { completion } from '../../../src/cli/completion.js'
+import { UsageError } from '../../../src/cli/parsing/usage.js'
 import { COMMAND_NAMES, loadDefinition, parseCommandLine } from '../../../src/cli/program.js'
-import { UsageError } from '../../../src/cli/usage.js'
 import { containing } from '../../support/assert-match.js'
 
 const parse = (line: string) => parseCommandLine(line.split(' ').filter(Boolean))
@@ -130,7 +130,7 @@ t.test('invalid command lines are usage errors', async (t) => {
 })
 
 t.test('starting a broker does not load the other commands', async (t) => {
-  const loaded = new Set(['src/cli/command.ts', 'src/cli/start.ts'])
+  const loaded = new Set(['src/cli/command.ts', 'src/cli/start/start.ts'])
   for (const file of loaded) {
     const imports = readFileSync(file, 'utf8').matchAll(/^import (?!type)[^']*'(\.[^']+)\.js'/gm)
     for (const [, specifier] of imports) {
@@ -138,11 +138,9 @@ t.test('starting a broker does not load the other commands', async (t) => {
       if (path.startsWith('src/cli/')) loaded.add(path)
     }
   }
-  t.ok(loaded.has('src/cli/parser.ts'))
+  t.ok(loaded.has('src/cli/parsing/parser.ts'))
   t.strictSame(
-    [...loaded].filter((file) =>
-      /^src\/cli\/(commands|control|decode|storage|tap|tools)\//.test(file),
-    ),
+    [...loaded].filter((file) => /^src\/cli\/(commands|context|storage|tools)\//.test(file)),
     [],
   )
 })

@@ -3,7 +3,7 @@ import {
   type CompressionType,
   type RecordInput,
 } from '../../../protocol/records/index.js'
-import { inputLines } from '../../input-lines.js'
+import { inputLines } from '../../terminal/input-lines.js'
 import {
   booleanProperty,
   choiceProperty,

@@ -1,6 +1,6 @@
 /** The properties that Confluent's console producers and consumers share. */
 import { RemoteSchemas } from '../../../schema-registry/remote-schemas.js'
-import { registryUrl } from '../../commands/schema-store.js'
+import { registryUrl } from '../../context/schema-store.js'
 import { ToolError } from '../options.js'
 
 /** Unsupported properties that affect data or security, each with the values that samsa's behaviour matches. */

@@ -7,7 +7,7 @@ import { valueJob } from '../../../schema-registry/decoding/value-job.js'
 import type { SchemaSource } from '../../../schema-registry/format.js'
 import type { SchemaType, SubjectSchema } from '../../../schema-registry/model.js'
 import type { RemoteSchemas } from '../../../schema-registry/remote-schemas.js'
-import { readSchemaFile } from '../../commands/schema-store.js'
+import { readSchemaFile } from '../../context/schema-store.js'
 import { ToolError } from '../options.js'
 import { isTrue, type Properties, registryOf, take } from './schema-properties.js'
 

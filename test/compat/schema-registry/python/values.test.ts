@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { runCommand } from '../../../../src/cli/commands/run.js'
+import { runCommand } from '../../../../src/cli/run.js'
 import { startBroker } from '../../../../src/index.js'
 import { temporaryDirectory } from '../../../support/teardown.js'
 import { python } from '../clients.js'

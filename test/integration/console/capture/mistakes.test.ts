@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import net from 'node:net'
 import t from 'tap'
-import { openTap } from '../../../../src/cli/tap/open-tap.js'
+import { openTap } from '../../../../src/cli/commands/traffic/open-tap.js'
 import { silentLogger } from '../../../../src/env/logger.js'
 import { startBroker } from '../../../../src/index.js'
 import type { ExchangeDetail } from '../../../../src/traffic/capture/views.js'

@@ -1,7 +1,7 @@
 import { Kafka } from 'kafkajs'
 import t, { type Test } from 'tap'
 import { reassign } from '../../../../src/admin/reassignments.js'
-import { openTap } from '../../../../src/cli/tap/open-tap.js'
+import { openTap } from '../../../../src/cli/commands/traffic/open-tap.js'
 import { type DiagramState, TAIL_OFFSETS } from '../../../../src/console/diagram/model.js'
 import { PartitionSelector } from '../../../../src/console/diagram/selection.js'
 import { localConsole } from '../../../../src/console/local-console.js'

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { runCommand } from '../../../../src/cli/commands/run.js'
+import { runCommand } from '../../../../src/cli/run.js'
 import { assertMatch } from '../../../support/assert-match.js'
 import { metadataBody } from '../../../support/broker-fixture.js'
 import { ControlFixture } from '../../../support/harness/control/control-fixture.js'

@@ -1,6 +1,6 @@
 import kafkajs from 'kafkajs'
 import t from 'tap'
-import { runCommand } from '../../../../src/cli/commands/run.js'
+import { runCommand } from '../../../../src/cli/run.js'
 import { startKafka } from '../../../support/client/kafka-fixture.js'
 
 t.test('the request count for group offsets does not grow with the partition count', async (t) => {

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { sectionLines } from '../../../../src/cli/decode/lines.js'
+import { sectionLines } from '../../../../src/cli/commands/traffic/decode/lines.js'
 import { computeChecksum } from '../../../../src/protocol/records/batch.js'
 import { type DecodeOptions, decodeBytes } from '../../../../src/traffic/decode/decode.js'
 import { bytesOfText } from '../../../../src/traffic/decode/text-bytes.js'

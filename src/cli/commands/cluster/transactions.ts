@@ -1,0 +1,32 @@
+import type { CommandForm } from '../../context/command.js'
+import { cell, partitionsText, table, timeText } from '../../terminal/table.js'
+
+export const transactionCommands: readonly CommandForm[] = [
+  {
+    words: 'transactions',
+    help: 'List transactional IDs and their transactions',
+    run: async (call) => {
+      const json = await (await call.operations()).transactions()
+      const rows = json.transactions.map((each) => [
+        each.transactionalId,
+        each.state,
+        each.producerId,
+        each.producerEpoch,
+        timeText(each.startedMs),
+        partitionsText(each.partitions),
+      ])
+      const names = ['TRANSACTIONAL-ID', 'STATE', 'PRODUCER', 'EPOCH', 'STARTED', 'PARTITIONS']
+      return { json, lines: table(names, rows) }
+    },
+  },
+  {
+    words: 'transactions fence',
+    args: ['TRANSACTIONAL-ID'],
+    help: 'Fence the current producer by bumping its epoch',
+    run: async (call) => {
+      const [id] = call.args
+      const json = await (await call.operations()).fenceProducer(id!)
+      return { json, lines: [`${cell(id)} has epoch ${json.producerEpoch} now`] }
+    },
+  },
+]

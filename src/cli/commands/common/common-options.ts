@@ -1,0 +1,55 @@
+// Options and spellings that are the same in every command.
+
+import type { CommandForm } from '../../context/command.js'
+import { ALIAS_FILE } from '../../discovery/bootstrap.js'
+import { DEFAULT_ADDRESS } from '../../discovery/default-address.js'
+import type { OptionSet, Options, Spellings } from '../../parsing/options.js'
+
+const SHORT_OPTIONS: Readonly<Record<string, string>> = {
+  bootstrap: 'b',
+  topic: 't',
+  group: 'g',
+  partition: 'p',
+  partitions: 'p',
+  replicas: 'r',
+  key: 'k',
+  'key-separator': 'K',
+  header: 'H',
+  num: 'n',
+}
+
+/** Gives the options of a command their usual short names. */
+export function withShortOptions(form: CommandForm): CommandForm {
+  const options = Object.entries(form.options ?? {}).map(([name, option]) => [
+    name,
+    { short: SHORT_OPTIONS[name], ...option },
+  ])
+  return { ...form, options: Object.fromEntries(options) }
+}
+
+export const CONNECTION_OPTIONS: Options = {
+  bootstrap: {
+    value: 'HOST:PORT',
+    short: 'b',
+    help: `Bootstrap servers, or an alias from ${ALIAS_FILE} (default: SAMSA_BOOTSTRAP, the project file's port or ${DEFAULT_ADDRESS})`,
+  },
+  'command-config': {
+    value: 'FILE',
+    help: 'Client properties file with TLS and SASL settings; not needed for a local broker started with --tls or --user',
+  },
+}
+
+export const COMMON_SPELLINGS: Omit<OptionSet, 'options'> = {
+  aliases: {
+    '--bootstrap-server, --brokers, -X brokers=, -X bootstrap.servers=': '--bootstrap',
+    '--producer.config, --consumer.config': '--command-config',
+    '-J, -o json, --output json, --format json': '--json',
+  },
+  hints: {
+    '-o, --output, --format': 'the output is text, or JSON with --json',
+    '-X, -F, --user, --password, --sasl-mechanism, --tls-enabled':
+      'commands that connect to a cluster read TLS and SASL settings from --command-config FILE',
+  },
+}
+
+export const TOPIC_ALIASES: Spellings = { '-t, --topic': 'TOPIC' }

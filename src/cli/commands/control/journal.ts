@@ -1,0 +1,81 @@
+import type { Entries, Entry, Warnings } from '../../../harness/control/models.js'
+import type { Of } from '../../../http/schema.js'
+import type { CommandContext, CommandForm } from '../../context/command.js'
+import { hasControlUrl } from '../../context/control-client.js'
+import { table, timeText } from '../../terminal/table.js'
+import { escapeControls } from '../../terminal/terminal.js'
+
+const DEFAULT_MAX_ENTRIES = 1000
+
+export const journalCommands: readonly CommandForm[] = [
+  {
+    words: 'journal',
+    help: 'List recent requests and their outcomes, oldest first; --json includes the bodies',
+    options: {
+      api: { value: 'API', help: "Filter by Kafka API name, or '/**' for the schema registry" },
+      client: { value: 'CLIENT-ID', help: 'Filter by client ID or /regular expression/' },
+      error: { value: 'ERROR', help: 'Filter by response error' },
+      after: { value: 'NUMBER', help: 'List only entries after this number' },
+      max: { value: 'N', help: 'List only the last N entries (default: 1000)' },
+    },
+    run: async (call) => {
+      const { api, value, integer, notify } = call
+      const max = integer('max')
+      const json = await api.get<Of<typeof Entries>>('/journal', {
+        api: value('api'),
+        clientId: value('client'),
+        error: value('error'),
+        after: integer('after'),
+        max: max ?? DEFAULT_MAX_ENTRIES,
+      })
+      if (json.truncated && json.entries.length < (max ?? DEFAULT_MAX_ENTRIES)) {
+        notify('the journal is full and has evicted older entries')
+      } else if (json.truncated && max === undefined) {
+        notify(`the output has only the last ${DEFAULT_MAX_ENTRIES} entries; use --max N for more`)
+      }
+      if (json.entries.length === 0) explainEmptyResult(call)
+      return { json, lines: journalTable(json.entries) }
+    },
+  },
+  {
+    words: 'journal warnings',
+    help: 'List risky client behaviour, such as retries without idempotence, with its evidence',
+    run: async (call) => {
+      const json = await call.api.get<Of<typeof Warnings>>('/journal/warnings')
+      const lines = json.warnings.flatMap(({ message, evidence }) => [
+        message,
+        ...evidence.map(({ number, text }) => `  #${number} ${text}`),
+      ])
+      if (lines.length === 0) explainEmptyResult(call)
+      return { json, lines: lines.length === 0 ? ['no warnings'] : lines.map(escapeControls) }
+    },
+  },
+  {
+    words: 'journal clear',
+    help: 'Clear the journal',
+    run: async ({ api }) => ({
+      json: await api.delete('/journal'),
+      lines: ['cleared the journal'],
+    }),
+  },
+]
+
+function explainEmptyResult({ value, environment, notify }: CommandContext): void {
+  if (hasControlUrl(value('control'), environment)) return
+  notify(
+    'a broker without --control-port starts recording at the first use of its journal or console; earlier requests may be missing',
+  )
+}
+
+export function journalTable(entries: readonly Of<typeof Entry>[]): readonly string[] {
+  const rows = entries.map((entry) => [
+    entry.number,
+    timeText(entry.atMs),
+    entry.api.includes('/') ? entry.api : `${entry.api} v${entry.version}`,
+    entry.clientId,
+    entry.outcome ?? 'in flight',
+    entry.durationMs,
+    entry.errors.join(',') || '-',
+  ])
+  return table(['NUMBER', 'TIME', 'API', 'CLIENT', 'OUTCOME', 'MS', 'ERRORS'], rows)
+}

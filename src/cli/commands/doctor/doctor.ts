@@ -1,0 +1,124 @@
+import { UnreachableError } from '../../../client/cluster-client.js'
+import type { BrokerDiagnosis } from '../../../console/clients/routes.js'
+import { addressText } from '../../../env/net/address-text.js'
+import { systemClock } from '../../../env/time/clock.js'
+import { CONSOLE_PATH } from '../../../harness/control/endpoint.js'
+import { type Diagnosis, diagnose } from '../../../observe/diagnosis/diagnose.js'
+import { gatherEvidence } from '../../../observe/diagnosis/evidence.js'
+import { about, finding } from '../../../observe/diagnosis/finding.js'
+import { listProblems, type Problem } from '../../../observe/diagnosis/problems.js'
+import type { CommandContext, CommandOutput } from '../../context/command.js'
+import { readClientConfig } from '../../context/command-config.js'
+import { controlUrl, hasControlUrl } from '../../context/control-client.js'
+import { bootstrapAddresses, resolveBootstrap } from '../../discovery/bootstrap.js'
+import { findConsoleUrl, withConsoleToken } from '../../discovery/console-discovery.js'
+import { resolveControlToken } from '../../discovery/control-token.js'
+import { diagnosisLines } from './lines.js'
+import { connectionError, describeServer } from './probes.js'
+
+const TIMEOUT_MS = 30_000
+const ADMIN_ONLY =
+  'No samsa console was found for this address, so only the rules that need admin requests were applied. Failed requests, loops and expired sessions are not visible. For a samsa broker in a container or with --port 0, pass its console port with --control.'
+
+interface DoctorReport extends Diagnosis {
+  /** `admin` if the diagnosis could only use admin requests. */
+  readonly source: 'broker' | 'admin'
+}
+
+export async function runDoctor(call: CommandContext): Promise<CommandOutput> {
+  const usesControl =
+    call.value('bootstrap') === undefined && hasControlUrl(call.value('control'), call.environment)
+  const report = usesControl ? await diagnoseByUrl(call) : await diagnoseByAddress(call)
+  if (report.problems.length > 0) call.setExitCode?.(1)
+  return { json: report, lines: diagnosisLines(report) }
+}
+
+/** The advertised addresses are not probed, because the broker's clients can be in another network. */
+async function diagnoseByUrl(call: CommandContext): Promise<DoctorReport> {
+  const url = `${controlUrl(call.value('control'), call.environment)}${CONSOLE_PATH}/`
+  const found = await fetchDiagnosis(withConsoleToken(url, call.environment), call)
+  if (found === undefined)
+    throw new Error(`no samsa console with a diagnosis is reachable at ${url}`)
+  const { brokers, ...diagnosis } = found
+  return { source: 'broker', ...diagnosis }
+}
+
+async function diagnoseByAddress(call: CommandContext): Promise<DoctorReport> {
+  const config = call.value('command-config')
+  const given =
+    call.value('bootstrap') ?? (config && readClientConfig(config).get('bootstrap.servers'))
+  const addresses = bootstrapAddresses(await resolveBootstrap(given, call.environment))
+  for (const address of addresses) {
+    const url = findConsoleUrl(address, call.environment)
+    const found = url === undefined ? undefined : await fetchDiagnosis(url, call)
+    if (found === undefined) continue
+    const { brokers, ...diagnosis } = found
+    return {
+      source: 'broker',
+      ...diagnosis,
+      problems: [...(await unreachable(brokers)), ...diagnosis.problems],
+    }
+  }
+  try {
+    return await diagnoseWithAdminRequests(call)
+  } catch (error) {
+    const server = error instanceof UnreachableError && (await describeServer(addresses[0]!))
+    throw server ? new Error(server, { cause: error }) : error
+  }
+}
+
+/** Returns undefined if no console responds. A broker that has crashed leaves its URL behind. */
+async function fetchDiagnosis(
+  consoleUrl: string,
+  call: CommandContext,
+): Promise<BrokerDiagnosis | undefined> {
+  const { origin, searchParams } = new URL(consoleUrl)
+  const token =
+    call.value('control-token') ??
+    searchParams.get('token') ??
+    resolveControlToken(undefined, call.environment)
+  const signal = AbortSignal.timeout(TIMEOUT_MS)
+  const headers: Record<string, string> =
+    token === undefined ? {} : { authorization: `Bearer ${token}` }
+  const response = await fetch(`${origin}${CONSOLE_PATH}/api/diagnosis`, { headers, signal }).catch(
+    () => undefined,
+  )
+  if (signal.aborted)
+    throw new Error(`the console at ${origin} did not respond within ${TIMEOUT_MS} ms`)
+  if (response === undefined || response.status === 404) return undefined
+  if (response.status === 401) {
+    throw new Error(
+      `the console at ${origin} requires a token: pass the one from its URL with --control-token`,
+    )
+  }
+  const body = Object(await response.json().catch(() => undefined))
+  if (body.error?.message)
+    throw new Error(`the diagnosis at ${origin} failed: ${body.error.message}`)
+  return Array.isArray(body.problems) ? body : undefined
+}
+
+async function diagnoseWithAdminRequests(call: CommandContext): Promise<DoctorReport> {
+  const { brokers } = await call.kafka()
+  const problems = await unreachable(brokers.addresses)
+  if (problems.length > 0) {
+    const limitations = ['Groups and topics were not checked, because a broker is unreachable.']
+    return { source: 'admin', problems, notes: [], recentFailures: [], limitations }
+  }
+  const evidence = await gatherEvidence({
+    brokers,
+    wallMs: systemClock.now(),
+    nowMs: systemClock.monotonicMs(),
+  })
+  const diagnosis = await diagnose(evidence)
+  return { source: 'admin', ...diagnosis, limitations: [ADMIN_ONLY, ...diagnosis.limitations] }
+}
+
+async function unreachable(brokers: BrokerDiagnosis['brokers']): Promise<readonly Problem[]> {
+  const findings = brokers.map(async (broker) => {
+    const error = await connectionError(broker)
+    if (error === undefined) return []
+    const text = `Broker ${broker.nodeId} advertises ${addressText(broker)}, which this machine cannot reach: ${error}.`
+    return about({ kind: 'Cluster', name: '', groups: [] }, finding('unreachable-broker', text))
+  })
+  return listProblems((await Promise.all(findings)).flat())
+}

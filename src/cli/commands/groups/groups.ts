@@ -1,0 +1,291 @@
+import { clampWarning, offsetsOf, type Position } from '../../../admin/position.js'
+import { unknownPartitionError } from '../../../client/cluster-client.js'
+import { partitionsIn, requireKnown } from '../../../client/metadata.js'
+import type { CommittedOffset, CommittedOffsets, Group } from '../../../harness/control/models.js'
+import type { Of } from '../../../http/schema.js'
+import {
+  byTopicPartition,
+  groupByTopic,
+  partitionName,
+  type TopicPartition,
+} from '../../../protocol/topic-partition.js'
+import { counted } from '../../../util/format.js'
+import { mapInBatches } from '../../../util/map-in-batches.js'
+import type { CommandContext, CommandForm, CommandOutput } from '../../context/command.js'
+import { isUnsignedInteger, parseKeyValue, UsageError } from '../../parsing/usage.js'
+import { listOf, parsePosition } from '../../parsing/values.js'
+import { cell, partitionsText, table, tableWithNotes } from '../../terminal/table.js'
+
+const GROUP_ALIASES = { '-g, --group': 'GROUP' }
+const LAG_OPTION = { lag: { help: 'Include the lag also in a pipe and in JSON' } }
+
+export const groupCommands: readonly CommandForm[] = [
+  {
+    words: 'groups',
+    help: 'List groups with their lag',
+    options: LAG_OPTION,
+    aliases: { '--list': '' },
+    run: listGroups,
+  },
+  {
+    words: 'groups describe',
+    args: ['GROUP'],
+    help: 'Show the members of a group, their assignments and the lag',
+    options: LAG_OPTION,
+    aliases: GROUP_ALIASES,
+    hints: {
+      '-t, --topic, -c, --print-commits, --only-with-lag':
+        'use samsa groups offsets GROUP [--topic TOPIC]',
+    },
+    run: describeGroup,
+  },
+  {
+    words: 'groups offsets',
+    args: ['GROUP'],
+    help: 'Show committed offsets and lag',
+    options: { topic: { value: 'TOPIC', help: 'Show only this topic' } },
+    aliases: GROUP_ALIASES,
+    run: async (call) => {
+      const operations = await call.operations()
+      return offsetsOutput(await operations.offsets(call.args[0]!, call.value('topic')))
+    },
+  },
+  {
+    words: 'groups commit',
+    args: ['GROUP', 'TOPIC=OFFSET...'],
+    help: 'Commit offsets for an empty group; use TOPIC:PARTITION=OFFSET for one partition',
+    run: async (call) => {
+      const [group, ...commits] = call.args
+      const given = parseOffsets(commits)
+      const json = await (await call.operations()).commitOffsets(group!, given)
+      return commitOutput(json, `committed ${commits.join(' ')} for group ${group}`)
+    },
+  },
+  {
+    words: 'groups reset',
+    args: ['GROUP'],
+    help: 'Reset the offsets of an empty group',
+    options: {
+      to: {
+        value: 'PLACE',
+        help: 'New position: earliest, latest, an offset, a date, or a duration ago such as 1h',
+      },
+      topic: {
+        value: 'TOPIC',
+        help: 'Reset only this topic (default: all with committed offsets)',
+        multiple: true,
+      },
+      partition: { value: 'N', help: 'Reset only this partition' },
+      'dry-run': { help: 'Show the new offsets, without committing them' },
+    },
+    aliases: {
+      ...GROUP_ALIASES,
+      '--topics': '--topic',
+      '--offset, --to-offset': '--to',
+      '--oldest, --to-earliest': '--to=earliest',
+      '--newest, --to-latest': '--to=latest',
+      '--to-datetime': '--to=@*',
+      '--execute, --all-topics, --allow-new-topics': '',
+    },
+    hints: {
+      '--to-group, --to-file, --shift-by':
+        'use samsa groups commit GROUP TOPIC:PARTITION=OFFSET...',
+    },
+    run: resetOffsets,
+  },
+  {
+    words: 'groups delete',
+    args: ['GROUP'],
+    help: 'Delete an empty group',
+    aliases: GROUP_ALIASES,
+    run: async (call) => {
+      const [group] = call.args
+      const json = await (await call.operations()).deleteGroup(group!)
+      return { json, lines: [`deleted group ${cell(group)}`] }
+    },
+  },
+]
+
+async function listGroups(call: CommandContext): Promise<CommandOutput> {
+  const json = await (await call.operations()).groups()
+  const names = ['GROUP', 'TYPE', 'STATE', 'MEMBERS']
+  const rowOf = (g: Of<typeof Group>) => [g.groupId, g.type, g.state, g.members.length]
+  const lines = table(names, json.groups.map(rowOf))
+  if (!showsLag(call)) return { json, lines }
+  const groups = await mapInBatches(json.groups, async (group) => {
+    const report = await tryOffsets(call, group)
+    return { ...group, lag: report?.lag ?? null }
+  })
+  const rows = groups.map((group) => [...rowOf(group), group.lag])
+  return { json: { ...json, groups }, lines: table([...names, 'LAG'], rows) }
+}
+
+/** The lag takes further requests, which would slow down a script, and could use up the faults of a test. */
+const showsLag = ({ has, isTerminal = false }: CommandContext): boolean =>
+  has('lag') || (isTerminal && !has('json'))
+
+/** A group is shown even if its offsets are unavailable, for example without access to its topics. */
+async function tryOffsets(
+  call: CommandContext,
+  { groupId, state, members }: Of<typeof Group>,
+): Promise<Of<typeof CommittedOffsets> | undefined> {
+  try {
+    const report = await (await call.operations()).offsets(groupId)
+    const isJoining =
+      state !== 'Stable' && members.some(({ assignment }) => assignment.length === 0)
+    return { ...report, lag: isJoining ? null : shownLag(report) }
+  } catch (error) {
+    call.notify(`the lag of group ${groupId} is unknown: ${(error as Error).message}`)
+    return undefined
+  }
+}
+
+/** While a group's topics are unknown, its report counts all topics, so that a wait for its lag continues. */
+const shownLag = (report: Of<typeof CommittedOffsets>): number | null =>
+  partitionLags(report).length === 0 ? null : report.lag
+
+async function describeGroup(call: CommandContext): Promise<CommandOutput> {
+  const group = await (await call.operations()).group(call.args[0]!)
+  const { lines } = groupOutput(group)
+  if (!showsLag(call)) return { json: group, lines }
+  const report = await tryOffsets(call, group)
+  if (report === undefined) return { json: { ...group, lag: null }, lines }
+  const { lag, offsets, uncommitted } = report
+  const [head, ...members] = lines
+  return {
+    json: { ...group, lag, offsets, uncommitted },
+    lines: [`${head}, lag ${lag ?? 'unknown'}`, ...members, '', ...offsetsOutput(report).lines],
+  }
+}
+
+async function resetOffsets(call: CommandContext): Promise<CommandOutput> {
+  const [groupId, to] = [call.args[0]!, call.value('to')]
+  if (to === undefined) throw new UsageError('--to PLACE is required')
+  const offsets = await newOffsets(call, parsePosition('to', to))
+  if (call.has('dry-run')) {
+    call.notify(
+      'nothing was changed; to commit these offsets, omit --dry-run, or add --execute to samsa reset offset',
+    )
+    const rows = offsets.map(({ topic, partition, offset }) => [topic, partition, offset])
+    return { json: { offsets }, lines: table(['TOPIC', 'PARTITION', 'OFFSET'], rows) }
+  }
+  const byTopic = groupByTopic(offsets).map(([topic, own]) => [
+    topic,
+    Object.fromEntries(own.map(({ partition, offset }) => [partition, offset])),
+  ])
+  const json = await (await call.kafka()).commitOffsets(groupId, Object.fromEntries(byTopic))
+  return commitOutput(
+    json,
+    `reset group ${groupId} to ${to} in ${counted(offsets.length, 'partition')}`,
+  )
+}
+
+/** Resolves a position in the selected topics, or else in those with committed offsets. */
+async function newOffsets(
+  call: CommandContext,
+  position: Position,
+): Promise<(TopicPartition & { offset: number })[]> {
+  const [named, only] = [listOf(call.values('topic')), call.integer('partition')]
+  const kafka = await call.kafka()
+  const committed = async () => (await kafka.offsets(call.args[0]!)).offsets.map((o) => o.topic)
+  const names = [...new Set(named.length > 0 ? named : await committed())]
+  const topics = await kafka.brokers.topics(names)
+  topics.forEach(requireKnown)
+  const selected = partitionsIn(topics).filter(({ partition }) => partition === (only ?? partition))
+  if (only !== undefined && selected.length === 0) throw unknownPartitionError(names.join(), only)
+  const positions = await offsetsOf(kafka.brokers, names, position)
+  return selected.map(({ topic, partition }) => {
+    const name = partitionName({ topic, partition })
+    const offset = positions.get(name)
+    if (offset === undefined) throw new Error(`${name} currently has no leader`)
+    if ('offset' in position && position.offset !== offset) {
+      // rpk reads such a number as a time.
+      const isTimestamp = /^1\d{9}(\d{3})?$/.test(String(position.offset))
+      const advice = isTimestamp ? `. For a timestamp, write --to @${position.offset}` : ''
+      call.notify(clampWarning(name, position.offset, offset) + advice)
+    }
+    return { topic, partition, offset }
+  })
+}
+
+const commitOutput = (json: Of<typeof CommittedOffsets>, change: string): CommandOutput => ({
+  ...offsetsOutput(json),
+  terminalLines: [cell(`${change}; its lag is ${shownLag(json) ?? 'unknown'}`)],
+})
+
+export function groupOutput(json: Of<typeof Group>) {
+  const hasTasks = json.type === 'streams'
+  const rows = json.members.map((member) => [
+    member.clientId,
+    member.instanceId,
+    member.clientHost,
+    ...(hasTasks ? [tasksText(member.tasks?.active), tasksText(member.tasks?.standby)] : []),
+    partitionsText(member.assignment),
+    member.memberId,
+  ])
+  const tasks = hasTasks ? ['TASKS', 'STANDBY'] : []
+  const names = ['CLIENT', 'INSTANCE', 'HOST', ...tasks, 'ASSIGNMENT', 'MEMBER']
+  const count = counted(rows.length, 'member')
+  const head = `${cell(json.groupId)}: ${json.type}, ${json.state}, ${count}`
+  return { json, lines: rows.length === 0 ? [head] : [head, ...table(names, rows)] }
+}
+
+const tasksText = (tasks: readonly string[] = []): string => tasks.join(' ') || '-'
+
+function partitionLags(json: Of<typeof CommittedOffsets>): PartitionLag[] {
+  // The control API of an earlier release does not report uncommitted partitions.
+  return [...json.offsets, ...(json.uncommitted ?? [])].sort(byTopicPartition)
+}
+
+function offsetsOutput(json: Of<typeof CommittedOffsets>) {
+  const places = partitionLags(json)
+  const notes = places.map(({ offset, lag }) =>
+    offset !== undefined && lag === null ? 'unavailable' : '',
+  )
+  const lines = tableWithNotes(
+    ['TOPIC', 'PARTITION', 'OFFSET', 'LAG'],
+    places.map(offsetRow),
+    notes,
+  )
+  const notices = [
+    json.usesLocalReplicas &&
+      "The lag is based on this broker's follower replicas, which can be stale.",
+    json.lag === null && !notes.includes('unavailable') && 'The total lag is unknown.',
+  ]
+  return { json, lines: [...lines, ...notices.filter((each) => typeof each === 'string')] }
+}
+
+/** A partition of a group, with or without a committed offset. */
+type PartitionLag = Of<typeof CommittedOffsets>['uncommitted'][number] &
+  Partial<Pick<Of<typeof CommittedOffset>, 'offset'>>
+
+const offsetRow = ({ topic, partition, offset, lag }: PartitionLag) => [
+  topic,
+  partition,
+  offset === -1 && lag === null ? null : offset,
+  lag,
+]
+
+export function offsetOutput(json: Of<typeof CommittedOffset>) {
+  return { json, lines: table(['TOPIC', 'PARTITION', 'OFFSET', 'LAG'], [offsetRow(json)]) }
+}
+
+/** Parses offsets by topic and partition; a plain number applies to all partitions. @throws UsageError */
+function parseOffsets(
+  commits: readonly string[],
+): Readonly<Record<string, number | Readonly<Record<string, number>>>> {
+  const byTopic = new Map<string, number | Record<string, number>>()
+  for (const commit of commits) {
+    const [where, text] = parseKeyValue('TOPIC=OFFSET', commit)
+    const [topic = '', partition] = where.split(':', 2)
+    if (![text, partition ?? '0'].every(isUnsignedInteger))
+      throw new UsageError(`${commit}: expected TOPIC:PARTITION=OFFSET`)
+    const known = byTopic.get(topic)
+    if (partition === undefined) byTopic.set(topic, Number(text))
+    else {
+      const partitions = typeof known === 'object' ? known : {}
+      byTopic.set(topic, { ...partitions, [partition]: Number(text) })
+    }
+  }
+  return Object.fromEntries(byTopic)
+}

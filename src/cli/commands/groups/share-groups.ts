@@ -1,0 +1,78 @@
+import type { Expired, ShareRecords } from '../../../harness/control/models.js'
+import { DEFAULT_MAX_RECORDS } from '../../../harness/control/models.js'
+import type { Of } from '../../../http/schema.js'
+import type { CommandForm } from '../../context/command.js'
+import { path } from '../../context/control-client.js'
+import type { Options } from '../../parsing/parser.js'
+import { cell, table } from '../../terminal/table.js'
+
+const partitionOptions: Options = {
+  topic: { value: 'TOPIC', help: 'Select only this topic' },
+  partition: { value: 'N', help: 'Select only this partition' },
+}
+
+/** Options that select the records of a share group. */
+export const shareRecordOptions: Options = {
+  ...partitionOptions,
+  state: { value: 'STATE', help: 'Select by state: available, acquired, acknowledged or archived' },
+  delivered: { value: 'N', help: 'Select records delivered at least N times' },
+}
+
+export const shareRecordQuery = (call: Parameters<CommandForm['run']>[0]) => ({
+  topic: call.value('topic'),
+  partition: call.integer('partition'),
+  state: call.value('state'),
+  deliveryCount: call.integer('delivered'),
+})
+
+export const shareGroupCommands: readonly CommandForm[] = [
+  {
+    words: 'groups records',
+    args: ['GROUP'],
+    help: 'Show the record states of a share group (needs the control API)',
+    options: {
+      ...shareRecordOptions,
+      max: { value: 'N', help: 'Maximum records per partition (default: 1000)' },
+    },
+    run: async (call) => {
+      const at = path`/share-groups/${call.args[0]!}/records`
+      const max = call.integer('max') ?? DEFAULT_MAX_RECORDS
+      const json = await call.api.get<Of<typeof ShareRecords>>(at, {
+        ...shareRecordQuery(call),
+        max,
+      })
+      if (json.truncated) {
+        call.notify(`the output stops at ${max} records per partition; use --max N for more`)
+      }
+      return shareRecordsOutput(json)
+    },
+  },
+  {
+    words: 'groups expire-locks',
+    args: ['GROUP'],
+    help: 'Expire the acquisition locks of a share group (needs the control API)',
+    options: { ...partitionOptions, offset: { value: 'OFFSET', help: 'Select only this offset' } },
+    run: async (call) => {
+      const [partition, offset] = [call.integer('partition'), call.integer('offset')]
+      const records = { topic: call.value('topic'), partition, offset }
+      const json = await call.api.post<Of<typeof Expired>>(
+        path`/share-groups/${call.args[0]!}/expire-locks`,
+        records,
+      )
+      return { json, lines: [`expired ${json.expired} locks`] }
+    },
+  },
+]
+
+export function shareRecordsOutput(json: Of<typeof ShareRecords>) {
+  const rows = json.records.map((record) => [
+    record.topic,
+    record.partition,
+    record.offset,
+    record.state,
+    record.deliveryCount,
+    cell(record.value),
+  ])
+  const names = ['TOPIC', 'PARTITION', 'OFFSET', 'STATE', 'DELIVERED', 'VALUE']
+  return { json, lines: table(names, rows) }
+}

@@ -1,0 +1,96 @@
+import { byName, type ConfigEntry, ConfigSource, describeConfigs } from '../../../admin/configs.js'
+import type { ClusterClient } from '../../../client/cluster-client.js'
+import type { TopicSeed } from '../../../harness/seed/seed.js'
+import type { ConfigTable } from '../../../metadata/config/config-def.js'
+import { parseKey } from '../../../metadata/config/parse.js'
+import { ConfigResourceType } from '../../../metadata/config/resource.js'
+import { schemaValidationConfigs } from '../../../metadata/config/schema-validation.js'
+import { topicConfigs } from '../../../metadata/config/topic-configs.js'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
+import { listed } from '../../../util/format.js'
+import { mapInBatches } from '../../../util/map-in-batches.js'
+
+/** The topics of brokers, registries and MirrorMaker, and the usual names of Kafka Connect's. */
+const INTERNAL_TOPIC =
+  /^(__|_schemas$|_schema_encoders$|_dek_registry_keys$|_confluent|_redpanda|mm2-.*\.internal$)|\.checkpoints\.internal$|^(_|docker-)?connect-(configs|offsets|status)$/
+const KNOWN_CONFIGS: ConfigTable = { ...topicConfigs, ...schemaValidationConfigs }
+const REPLICATION_CONFIG = /^min\.insync\.replicas$|\.replication\.throttled\.replicas$/
+const TIERED_STORAGE_CONFIG = /^(remote|local)\./
+
+export interface CopiedTopics {
+  readonly topics: ReadonlyMap<string, TopicSeed>
+  /** Sentences about the omitted topics and configs. */
+  readonly notes: readonly string[]
+}
+
+/** Reads the partition counts and explicit configs of a cluster's topics, as a seed for one broker. */
+export async function copyTopics(
+  cluster: ClusterClient,
+  pattern: RegExp,
+  hasRegistry: boolean,
+): Promise<CopiedTopics> {
+  /** The affected topics, by a description of the omission. */
+  const omissions = new Map<string, string[]>()
+  const omit = (description: string, topic: string): void => {
+    omissions.set(description, [...(omissions.get(description) ?? []), topic])
+  }
+  const selected: { name: string; partitions: number }[] = []
+  for (const { name, isInternal, partitions } of await cluster.topics()) {
+    if (name === null || !pattern.test(name)) continue
+    if (isInternal || INTERNAL_TOPIC.test(name)) omit('internal topics', name)
+    else if (partitions.length === 0) omit('topics without partitions', name)
+    else selected.push({ name, partitions: partitions.length })
+  }
+  const topics = await mapInBatches(selected.sort(byName), async ({ name, partitions }) => {
+    const entries = await explicitConfigs(cluster, name)
+    if (entries === undefined)
+      omit('all configs, because the DescribeConfigs permission is missing', name)
+    const configs: Record<string, string> = {}
+    for (const entry of entries ?? []) {
+      const reason = reasonToOmit(entry, hasRegistry)
+      if (reason === undefined) configs[entry.name] = entry.value!
+      else omit(`${entry.name}, because ${reason}`, name)
+    }
+    return [name, { partitions, ...(Object.keys(configs).length > 0 && { configs }) }] as const
+  })
+  const notes = [...omissions].map(([what, names]) => `omitted ${what}: ${listed(names.sort())}`)
+  return { topics: new Map(topics), notes }
+}
+
+/** @returns undefined if the user may not read them */
+async function explicitConfigs(
+  cluster: ClusterClient,
+  topic: string,
+): Promise<ConfigEntry[] | undefined> {
+  try {
+    const all = await describeConfigs(cluster.client, ConfigResourceType.TOPIC, topic)
+    return all
+      .filter((each) => each.configSource === ConfigSource.DYNAMIC_TOPIC_CONFIG)
+      .sort(byName)
+  } catch (error) {
+    const isDenied =
+      error instanceof KafkaError && error.code === ErrorCode.TOPIC_AUTHORIZATION_FAILED
+    if (isDenied) return undefined
+    throw error
+  }
+}
+
+/** Returns undefined for a config that can be copied. */
+export function reasonToOmit(
+  { name, value, isSensitive }: Pick<ConfigEntry, 'name' | 'value' | 'isSensitive'>,
+  hasRegistry: boolean,
+): string | undefined {
+  if (isSensitive || value === null) return 'its value is secret'
+  if (REPLICATION_CONFIG.test(name)) return 'one broker has no other replicas'
+  if (TIERED_STORAGE_CONFIG.test(name)) return 'samsa has no tiered storage'
+  if (!Object.hasOwn(KNOWN_CONFIGS, name) || KNOWN_CONFIGS[name]!.ignored)
+    return 'samsa does not support it'
+  if (Object.hasOwn(schemaValidationConfigs, name) && !hasRegistry)
+    return 'it requires --schema-registry'
+  try {
+    parseKey(name, KNOWN_CONFIGS[name]!, value)
+    return undefined
+  } catch {
+    return `samsa does not accept the value ${value}`
+  }
+}

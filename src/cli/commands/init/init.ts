@@ -1,0 +1,113 @@
+import yaml from 'yaml'
+import { namedPathType, writeNewFile } from '../../../env/disk/host-files.js'
+import { PROJECT_SCHEMA } from '../../../harness/project/project-schema.js'
+import { RemoteSchemas } from '../../../schema-registry/remote-schemas.js'
+import { counted } from '../../../util/format.js'
+import type { CommandContext, CommandOutput } from '../../context/command.js'
+import { LazyConnections } from '../../context/connections.js'
+import { registryUrl } from '../../context/schema-store.js'
+import { findProjectFile, PROJECT_FILE } from '../../discovery/project-discovery.js'
+import { UsageError } from '../../parsing/usage.js'
+import { escapeControls } from '../../terminal/terminal.js'
+import { copySchemas } from './copy-schemas.js'
+import { type CopiedTopics, copyTopics } from './copy-topics.js'
+
+const INSTALLED_SCHEMA = 'node_modules/samsa/docs/samsa.schema.json'
+
+const HEADER = `# The Kafka set-up of this project. "samsa start" reads it, and so do tests that name it:
+# startBroker({ project: '${PROJECT_FILE}' }). Paths are relative to this file.
+profile: fast # short waits for consumers; in CI, set SAMSA_PROFILE=ci
+port: 9092 # tests use a free port
+`
+
+const EXAMPLE = `# schemaRegistry: true
+# config: # Kafka broker settings
+#   num.partitions: 3
+seed:
+  topics:
+    greetings: { partitions: 1 }
+    # orders: { partitions: 6, configs: { cleanup.policy: compact }, file: data/orders.jsonl }
+  # schemas:
+  #   orders-value: { versions: [{ schema: schemas/order.avsc }] }
+`
+
+interface Draft {
+  /** The project file after its header. */
+  readonly body: string
+  /** The text of other files, by path. */
+  readonly files: ReadonlyMap<string, string>
+  readonly summary: string
+  /** Sentences about the differences from the source. */
+  readonly notes: readonly string[]
+}
+
+/** Runs `samsa init`. */
+export async function init(call: CommandContext): Promise<CommandOutput> {
+  const dependent = ['schema-registry', 'topics', 'command-config'].find(call.has)
+  if (dependent && !call.has('from')) throw new UsageError(`--${dependent} requires --from`)
+  if (call.value('from') === '') throw new UsageError('--from must not be empty')
+  if (call.has('print-schema')) {
+    if (call.has('from')) throw new UsageError('--print-schema cannot be used with --from')
+    return { json: PROJECT_SCHEMA, lines: [JSON.stringify(PROJECT_SCHEMA, null, 2)] }
+  }
+  requireAbsent(findProjectFile() ?? PROJECT_FILE)
+  const { body, files, summary, notes }: Draft = call.has('from')
+    ? await copyCluster(call)
+    : { body: EXAMPLE, files: new Map(), summary: 'an example topic', notes: [] }
+  const isInstalled = namedPathType(INSTALLED_SCHEMA) !== undefined
+  const modeline = isInstalled ? `# yaml-language-server: $schema=${INSTALLED_SCHEMA}\n` : ''
+  const all = new Map([...files, [PROJECT_FILE, modeline + HEADER + body]])
+  for (const path of all.keys()) requireAbsent(path)
+  for (const [path, text] of all) writeNewFile(path, text)
+  const done = `wrote ${PROJECT_FILE} with ${summary}; run samsa start to use it`
+  return { json: { files: [...all.keys()], notes }, lines: [...notes.map(escapeControls), done] }
+}
+
+function requireAbsent(path: string): void {
+  if (namedPathType(path) === undefined) return
+  throw new Error(
+    `${path} already exists, so nothing was written. Move it, or run samsa init in another directory`,
+  )
+}
+
+async function copyCluster(call: CommandContext): Promise<Draft> {
+  const url = call.value('schema-registry')
+  const registry = url === undefined ? undefined : new RemoteSchemas(registryUrl(url))
+  const { topics, notes } = await readTopics(call)
+  const summary = counted(topics.size, 'topic')
+  if (registry === undefined) {
+    return { body: yaml.stringify({ seed: { topics } }), files: new Map(), summary, notes }
+  }
+  const copied = await copySchemas(registry, call.has('topics') ? [...topics.keys()] : undefined)
+  return {
+    body: yaml.stringify({ schemaRegistry: true, seed: { topics, schemas: copied.subjects } }),
+    files: copied.files,
+    summary: `${summary} and ${counted(copied.subjects.size, 'subject')}`,
+    notes: [...notes, ...copied.notes],
+  }
+}
+
+async function readTopics({ has, value, environment }: CommandContext): Promise<CopiedTopics> {
+  const pattern = topicPattern(value('topics') ?? '.*')
+  const source = new LazyConnections(
+    (name) => value(name === 'bootstrap' ? 'from' : name),
+    environment,
+  )
+  try {
+    const copied = await copyTopics((await source.kafka()).brokers, pattern, has('schema-registry'))
+    if (copied.topics.size > 0 || !has('topics')) return copied
+    throw new Error(
+      `--topics ${value('topics')} matches no topic. It is a regular expression for the whole name, such as 'shop.*'`,
+    )
+  } finally {
+    await source.close()
+  }
+}
+
+function topicPattern(text: string): RegExp {
+  try {
+    return new RegExp(`^(?:${text})$`)
+  } catch {
+    throw new UsageError(`--topics ${text}: expected a regular expression, such as 'shop.*'`)
+  }
+}

@@ -1,0 +1,199 @@
+import { dirname, extname, join } from 'node:path'
+import { namedPathType } from '../../../env/disk/host-files.js'
+import type { RecordModel } from '../../../harness/control/models.js'
+import {
+  type DecodedParts,
+  partsOf,
+  type RecordData,
+} from '../../../record-io/display/record-filter.js'
+import {
+  type LocalSchema,
+  localAvro,
+  localProtobuf,
+} from '../../../record-io/schemas/local-schema.js'
+import type { DecodedText } from '../../../schema-registry/decoding/data-job.js'
+import { type DecodedData, decodedData } from '../../../schema-registry/decoding/decoder.js'
+import {
+  encodedData,
+  hasSizeOfLong,
+  isPlainValue,
+} from '../../../schema-registry/decoding/framing.js'
+import { RegistryError } from '../../../schema-registry/registry-error.js'
+import type { CommandContext } from '../../context/command.js'
+import { openSchemaStore, readSchemaFile, type SchemaStore } from '../../context/schema-store.js'
+import { UsageError } from '../../parsing/usage.js'
+
+const PARTS = ['key', 'value'] as const
+type Part = (typeof PARTS)[number]
+/** A JSON string, or whitespace outside of one. */
+const STRING_OR_SPACE = /("[^"\\]*(?:\\.[^"\\]*)*")|\s+/g
+
+export interface DecodedRecord {
+  readonly model: RecordModel
+  readonly data: RecordData
+  /** JSON on one line, with every digit of its numbers. */
+  readonly decoded: DecodedParts
+  /** The Protobuf message types, unless they are the first in their schema. */
+  readonly messages: Readonly<Record<`${Part}Message`, string | undefined>>
+}
+
+/** Decodes keys and values with local schema files, or with the registered schemas that they reference. */
+export class RecordDecoder {
+  #store: Promise<SchemaStore> | undefined
+  readonly #failedParts = new Set<Part>()
+  #hasReportedLong = false
+  #firstPlain: RecordModel | undefined
+  #hasSerialized = false
+
+  private constructor(
+    private readonly call: CommandContext,
+    private readonly local: Readonly<Record<Part, LocalSchema | undefined>>,
+    private readonly isRaw: boolean,
+  ) {}
+
+  /** @throws Error if a schema file is invalid */
+  static async open(call: CommandContext, isRaw: boolean): Promise<RecordDecoder> {
+    const hasProto = PARTS.some((part) => isProto(call.value(`${part}-schema`)))
+    if (call.has('proto-path') && !hasProto) {
+      throw new UsageError('--proto-path requires a .proto file in --value-schema or --key-schema')
+    }
+    const local = { key: await localSchema(call, 'key'), value: await localSchema(call, 'value') }
+    return new RecordDecoder(call, local, isRaw)
+  }
+
+  /**
+   * Makes no request unless a record references a schema.
+   *
+   * @throws RegistryError if an explicitly specified registry fails
+   */
+  async decode(models: readonly RecordModel[]): Promise<readonly DecodedRecord[]> {
+    const records = models.map(recordData)
+    const texts = async (part: Part): Promise<readonly (DecodedText | undefined)[]> => {
+      if (this.isRaw) return []
+      const results = await (this.local[part]?.decode(records, part) ?? this.#lookUp(records, part))
+      return results.map((result, i) => result && this.#jsonOf(result, part, models[i]!))
+    }
+    const [keys, values] = [await texts('key'), await texts('value')]
+    if (this.local.value === undefined)
+      this.#reportPlain(
+        models[records.findIndex(isPlainValue)],
+        values.some((each) => each && 'json' in each),
+      )
+    return models.map((model, i) => {
+      const messages = { keyMessage: messageOf(keys[i]), valueMessage: messageOf(values[i]) }
+      return { model, data: records[i]!, decoded: partsOf(keys[i], values[i]), messages }
+    })
+  }
+
+  /** Tests whether {@link decode} would neither change nor report a record. */
+  ignores(record: RecordData): boolean {
+    if (this.local.key !== undefined || this.#firstPlain === undefined) return false
+    return encodedData(record, 'key') === undefined && encodedData(record, 'value') === undefined
+  }
+
+  async close(): Promise<void> {
+    await (await this.#store?.catch(() => undefined))?.formats.close()
+  }
+
+  async #lookUp(
+    records: readonly RecordData[],
+    part: Part,
+  ): Promise<readonly (DecodedText | undefined)[]> {
+    const encoded = records.map((record) => encodedData(record, part))
+    if (encoded.every((each) => each === undefined)) return []
+    this.#store ??= openSchemaStore(this.call)
+    const { schemas, formats } = await this.#store
+    try {
+      const withTypes = this.call.has(part === 'key' ? 'key-filter' : 'filter')
+      const results = await decodedData(
+        schemas,
+        formats,
+        `${this.call.args[0]}-${part}`,
+        encoded,
+        withTypes,
+      )
+      if (encoded.every((each) => !each || hasSizeOfLong(each))) this.#reportLongs(results, part)
+      return results
+    } catch (error) {
+      // Without --schema-registry, decoding is best effort.
+      if (this.call.has('schema-registry') || !(error instanceof RegistryError)) throw error
+      return encoded.map((each) => each && { problem: error.message })
+    }
+  }
+
+  /** Reports once that values with and without a schema are mixed. */
+  #reportPlain(plain: RecordModel | undefined, hasSerialized: boolean): void {
+    if (this.#firstPlain && this.#hasSerialized) return
+    this.#firstPlain ??= plain
+    this.#hasSerialized ||= hasSerialized
+    if (!this.#firstPlain || !this.#hasSerialized) return
+    const { partition, offset } = this.#firstPlain
+    this.call.notify(
+      `the value at partition ${partition}, offset ${offset} has no schema, unlike others; schema registry deserializers reject such records`,
+    )
+  }
+
+  /** Reports 8-byte data that was decoded although its schema is not registered for the topic. */
+  #reportLongs(results: readonly (DecodedData | undefined)[], part: Part): void {
+    const subject = `${this.call.args[0]}-${part}`
+    const found = results.find((each) => each && 'json' in each && each.schema.subject !== subject)
+    if (found === undefined || this.#hasReportedLong) return
+    this.#hasReportedLong = true
+    this.call.notify(
+      `8-byte ${part}s are decoded with schema ${found.schema.id}, but may be 64-bit integers that only start like its id; use --raw to see the bytes`,
+    )
+  }
+
+  /** Reports only the first failure, because the other records usually fail in the same way. */
+  #jsonOf(result: DecodedText, part: Part, { partition, offset }: RecordModel): DecodedText {
+    if ('json' in result) return { ...result, json: result.json.replace(STRING_OR_SPACE, '$1') }
+    if (this.#failedParts.has(part)) return result
+    this.#failedParts.add(part)
+    this.call.notify(
+      `cannot decode the ${part} at partition ${partition}, offset ${offset}: ${result.problem}; such records are shown and filtered as raw bytes`,
+    )
+    return result
+  }
+}
+
+const messageOf = (text: DecodedText | undefined): string | undefined =>
+  text && 'json' in text ? text.message : undefined
+
+const isProto = (file: string | undefined): boolean =>
+  extname(file ?? '').toLowerCase() === '.proto'
+
+async function localSchema(call: CommandContext, part: Part): Promise<LocalSchema | undefined> {
+  const [file, message] = [call.value(`${part}-schema`), call.value(`${part}-message`)]
+  if (message !== undefined && !isProto(file)) {
+    throw new UsageError(`--${part}-message requires a .proto file in --${part}-schema`)
+  }
+  if (file === undefined) return undefined
+  const schema = readSchemaFile(file)
+  const readImport = (name: string): string | undefined => {
+    const paths = [...call.values('proto-path'), dirname(file), '.'].map((each) => join(each, name))
+    const found = paths.find((path) => namedPathType(path) === 'file')
+    return found && readSchemaFile(found)
+  }
+  try {
+    return await (isProto(file) ? localProtobuf(schema, readImport, message) : localAvro(schema))
+  } catch (error) {
+    const reason = (error as Error).message.replace(
+      /no reference matches the import (".*")/,
+      'cannot find the import $1; specify its directory with --proto-path',
+    )
+    throw new Error(`${file}: ${reason}`, { cause: error })
+  }
+}
+
+const recordData = (record: RecordModel): RecordData => ({
+  key: toBytes(record.key, record.keyBase64),
+  value: toBytes(record.value, record.valueBase64),
+  headers: record.headers.map(({ name, value, valueBase64 }) => {
+    return { key: name, value: toBytes(value, valueBase64) }
+  }),
+})
+
+function toBytes(text: string | null, base64: string | undefined): Buffer | null {
+  if (base64 !== undefined) return Buffer.from(base64, 'base64')
+  return text === null ? null : Buffer.from(text)
+}

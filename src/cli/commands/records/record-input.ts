@@ -1,0 +1,91 @@
+// Reads the keys and values of `samsa produce` from its arguments, a file or stdin.
+
+import { fileChunks } from '../../../env/disk/host-files.js'
+import { readLine } from '../../../record-io/read/text-lines.js'
+import { InvalidValueError } from '../../../record-io/schemas/schema-serializer.js'
+import type { CommandContext } from '../../context/command.js'
+import { UsageError } from '../../parsing/usage.js'
+import { inputLines } from '../../terminal/input-lines.js'
+import { isStdinTerminal, printStderr } from '../../terminal/terminal.js'
+
+export interface KeyAndValue {
+  readonly key: Buffer | null
+  readonly value: Buffer | null
+}
+
+/** The input formats of rpk that are lines with an optional key. */
+const LINE_FORMAT = /^(?:%k([^%{][^%]*))?%v(?:\\n|\n)$/
+
+/** Returns a string with one character per byte, so that a line need not be valid UTF-8. */
+const byteString = (text: string | undefined): string | undefined =>
+  text && Buffer.from(text).toString('latin1')
+
+const bytesOf = (text: string | null): Buffer | null =>
+  text === null ? null : Buffer.from(text, 'latin1')
+
+/** Returns the input in batches of lines. @throws UsageError */
+export function inputBatches(
+  call: CommandContext,
+): Iterable<readonly Buffer[]> | AsyncIterable<readonly Buffer[]> {
+  const [values, file] = [call.args.slice(1), call.value('file')]
+  if (file !== undefined) {
+    if (values.length > 0) throw new UsageError('--file cannot be used with values')
+    return fileLines(file)
+  }
+  if (call.has('tombstone') && call.has('key')) {
+    if (values.some(Boolean)) throw new UsageError('--tombstone with --key takes no value')
+    return [[Buffer.alloc(0)]]
+  }
+  if (values.length > 0) return [values.map((value) => Buffer.from(value))]
+  if (isStdinTerminal()) printStderr('Enter one record per line. Press Ctrl-D to finish.')
+  return inputLines()
+}
+
+async function* fileLines(file: string): AsyncGenerator<readonly Buffer[]> {
+  try {
+    yield* inputLines(fileChunks(file))
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException
+    throw new Error(`--file ${file}: ${code === 'ENOENT' ? 'no such file' : message}`, {
+      cause: error,
+    })
+  }
+}
+
+/**
+ * Returns a function that splits a line, and throws InvalidValueError if it lacks the separator.
+ *
+ * @throws UsageError
+ */
+export function lineSplitter(call: CommandContext): (line: Buffer, index: number) => KeyAndValue {
+  const separator = keySeparatorOf(call)
+  const marker = call.value('null-marker') ?? (call.has('tombstone') ? '' : undefined)
+  if (call.has('tombstone') && marker !== '') {
+    throw new UsageError('--tombstone cannot be used with --null-marker')
+  }
+  if (separator === undefined && marker === undefined) return (value) => ({ key: null, value })
+  const options = { keySeparator: byteString(separator), nullMarker: byteString(marker) }
+  return (line, index) => {
+    const parts = readLine(line.toString('latin1'), options)
+    if (parts !== undefined) return { key: bytesOf(parts.key), value: bytesOf(parts.value) }
+    throw new InvalidValueError(index, `the key separator ${JSON.stringify(separator)} is missing`)
+  }
+}
+
+/** @throws UsageError */
+function keySeparatorOf(call: CommandContext): string | undefined {
+  const format = call.value('format') ?? '%v\n'
+  const match = LINE_FORMAT.exec(format)
+  if (match === null) {
+    throw new UsageError(
+      `--format ${format}: expected a format such as '%k:%v\\n'; use --file FILE for a file, or samsa import for JSON records`,
+    )
+  }
+  const sources = [call.value('key'), call.value('key-separator'), match[1]]
+  if (sources.filter((each) => each !== undefined).length > 1) {
+    throw new UsageError('specify the key with only one of --key, --key-separator and --format')
+  }
+  const separator = call.value('key-separator') ?? match[1]
+  if (separator === '') throw new UsageError('--key-separator must not be empty')
+  return separator?.replaceAll('\\t', '\t')
+}

@@ -1,0 +1,237 @@
+import { isUtf8 } from 'node:buffer'
+import { KafkaOperations } from '../../../harness/control/kafka-operations.js'
+import type { Operations } from '../../../harness/control/operations.js'
+import { ErrorCode } from '../../../protocol/errors.js'
+import {
+  InvalidValueError,
+  schemaSerializer,
+} from '../../../record-io/schemas/schema-serializer.js'
+import type { RecordSeed } from '../../../record-io/values/record-seed.js'
+import { isPlainValue } from '../../../schema-registry/decoding/framing.js'
+import { counted } from '../../../util/format.js'
+import type { CommandContext, CommandOutput } from '../../context/command.js'
+import { ControlApiError } from '../../context/control-client.js'
+import { openSchemaStore, type SchemaStore } from '../../context/schema-store.js'
+import { parseKeyValue, UsageError } from '../../parsing/usage.js'
+import { cell } from '../../terminal/table.js'
+import { inputBatches, lineSplitter } from './record-input.js'
+import { plainValueWarnings } from './subject-warning.js'
+
+const PARTS = ['key', 'value'] as const
+/** Maximum number of partitions that the confirmation lists. */
+const MAX_LISTED = 4
+
+/** Null remains null. @throws InvalidValueError */
+type Serialize = (inputs: readonly (Buffer | null)[]) => Promise<readonly (Buffer | null)[]>
+
+interface WrittenRange {
+  readonly partition: number
+  readonly firstOffset: number
+  readonly lastOffset: number
+}
+
+/** Produces records to a topic, and collects the facts for the confirmation. */
+class ReportingProducer {
+  produced = 0
+  #tombstones = 0
+  #createdTopic = false
+  /** By partition. The control API reports no offsets. */
+  readonly #ranges = new Map<number, WrittenRange>()
+
+  constructor(
+    private readonly operations: Operations,
+    private readonly topic: string,
+  ) {}
+
+  async write(records: readonly RecordSeed[]): Promise<void> {
+    const { operations, topic } = this
+    if (this.produced === 0) this.#createdTopic = await this.#isTopicMissing()
+    if (operations instanceof KafkaOperations) {
+      for (const { partition, offset, count } of await operations.produceBatches(topic, records)) {
+        const firstOffset = this.#ranges.get(partition)?.firstOffset ?? offset
+        this.#ranges.set(partition, { partition, firstOffset, lastOffset: offset + count - 1 })
+      }
+    } else {
+      await operations.produce(topic, records)
+    }
+    this.produced += records.length
+    this.#tombstones += records.filter(({ value }) => value === null).length
+  }
+
+  get json(): { produced: number; createdTopic: boolean; partitions: WrittenRange[] } {
+    const partitions = [...this.#ranges.values()].sort((a, b) => a.partition - b.partition)
+    return { produced: this.produced, createdTopic: this.#createdTopic, partitions }
+  }
+
+  get sentence(): string {
+    const { produced, createdTopic, partitions } = this.json
+    const areTombstones = produced > 0 && this.#tombstones === produced
+    const records = counted(produced, areTombstones ? 'tombstone' : 'record')
+    const change = createdTopic
+      ? `created topic ${this.topic} and produced ${records}`
+      : `produced ${records} to ${this.topic}`
+    if (partitions.length === 0) return change
+    if (partitions.length > MAX_LISTED) return `${change} (${partitions.length} partitions)`
+    return `${change} (${partitions.map(rangeText).join('; ')})`
+  }
+
+  async #isTopicMissing(): Promise<boolean> {
+    const { operations, topic } = this
+    if (operations instanceof KafkaOperations) {
+      const { brokers } = operations
+      const [found] = await brokers.withRetries(() => brokers.topics([topic]))
+      return found!.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+    }
+    return operations.topic(topic).then(
+      () => false,
+      (error) => error instanceof ControlApiError && error.code === 'UNKNOWN_TOPIC_OR_PARTITION',
+    )
+  }
+}
+
+const rangeText = ({ partition, firstOffset, lastOffset }: WrittenRange): string =>
+  firstOffset === lastOffset
+    ? `partition ${partition}, offset ${firstOffset}`
+    : `partition ${partition}, offsets ${firstOffset}-${lastOffset}`
+
+/**
+ * Produces the arguments, or else the lines of a file or of stdin.
+ *
+ * @param isTerse whether to print the fixed line that scripts read
+ */
+export async function produceInput(call: CommandContext, isTerse: boolean): Promise<CommandOutput> {
+  checkOptions(call)
+  const hasSubject = PARTS.some((part) => call.has(`${part}-subject`))
+  const store = hasSubject ? await openSchemaStore(call) : undefined
+  try {
+    const { json, sentence } = await produce(call, store)
+    if (!isTerse) return { json, lines: [cell(sentence)] }
+    if (json.createdTopic && !call.has('json')) call.notify(`created topic ${call.args[0]}`)
+    return { json, lines: [`produced ${json.produced} to ${cell(call.args[0])}`] }
+  } finally {
+    await store?.formats.close()
+  }
+}
+
+function checkOptions(call: CommandContext): void {
+  const require = (option: string, ...anyOf: string[]): void => {
+    if (!call.has(option) || anyOf.some((each) => call.has(each))) return
+    throw new UsageError(`--${option} requires --${anyOf.join(' or --')}`)
+  }
+  for (const part of PARTS) {
+    require(`${part}-version`, `${part}-subject`)
+    require(`${part}-message`, `${part}-subject`)
+  }
+  require('key-subject', 'key', 'key-separator', 'format')
+  require('schema-registry', 'value-subject', 'key-subject')
+}
+
+async function produce(
+  call: CommandContext,
+  store: SchemaStore | undefined,
+): Promise<ReportingProducer> {
+  const [topic, ...values] = call.args
+  const partition = call.integer('partition')
+  const split = lineSplitter(call)
+  const serializeKeys = await serializerOf(call, store, 'key')
+  const common = {
+    headers: headersOf(call),
+    ...(await keyOf(call, serializeKeys)),
+    ...(partition === undefined ? {} : { partition }),
+  }
+  const serializeValues = await serializerOf(call, store, 'value')
+  const convert = async (lines: readonly Buffer[]) => {
+    const parts = lines.map(split)
+    const keys = await serializeKeys(parts.map(({ key }) => key))
+    const serialized = await serializeValues(parts.map(({ value }) => value))
+    return serialized.map((value, i) => ({ key: keys[i] ?? null, value, headers: [] }))
+  }
+  const producer = new ReportingProducer(await call.operations(), topic!)
+  let hasPlainValues = false
+  for await (const batch of inputBatches(call)) {
+    const { produced } = producer
+    const records = await convert(batch).catch((error) => {
+      if (!(error instanceof InvalidValueError)) throw error
+      const place = `${values.length > 0 ? 'value' : 'line'} ${produced + error.index + 1}`
+      const written =
+        produced === 0 ? 'nothing was produced' : `lines 1 to ${produced} were produced`
+      throw new Error(`${place}: ${error.message}; ${written}`, { cause: error })
+    })
+    await producer.write(
+      records.map(({ key, value }) => ({
+        key: key && exactValue(key),
+        value: value && exactValue(value),
+        ...common,
+      })),
+    )
+    hasPlainValues ||= records.some(isPlainValue)
+  }
+  const warnings = hasPlainValues ? await plainValueWarnings(call, topic!) : []
+  for (const warning of warnings) call.notify(`warning: ${warning}`)
+  return producer
+}
+
+/** rpk and kafkactl write NAME:TEXT. An equals sign takes precedence, because a name can contain a colon. */
+function parseHeader(text: string, { notify }: CommandContext): readonly [string, string] {
+  const [name, value] = parseKeyValue(
+    '--header',
+    text.includes('=') ? text : text.replace(':', '='),
+  )
+  if (name.includes(':')) {
+    notify(
+      `warning: the header's name is ${name}; to end the name at the colon, write --header '${text.replace(':', '=')}'`,
+    )
+  }
+  return [name, value]
+}
+
+function headersOf(call: CommandContext): NonNullable<RecordSeed['headers']> {
+  const pairs = call.values('header').map((text) => parseHeader(text, call))
+  if (new Map(pairs).size < pairs.length) {
+    throw new UsageError('--header: duplicate header names are not supported')
+  }
+  // An object would reorder numeric names.
+  const needsList = pairs.length > 1 && pairs.some(([name]) => /^\d+$/.test(name))
+  return needsList ? pairs.map(([name, value]) => ({ name, value })) : Object.fromEntries(pairs)
+}
+
+async function keyOf(call: CommandContext, serialize: Serialize) {
+  const key = call.value('key')
+  if (key === undefined) return {}
+  const [bytes] = await serialize([Buffer.from(key)]).catch((error: Error) => {
+    throw new Error(`--key: ${error.message}`, { cause: error })
+  })
+  return { key: exactValue(bytes!) }
+}
+
+async function serializerOf(
+  call: CommandContext,
+  store: SchemaStore | undefined,
+  part: (typeof PARTS)[number],
+): Promise<Serialize> {
+  const subject = call.value(`${part}-subject`)
+  if (store === undefined || subject === undefined) return async (inputs) => inputs
+  const [version, message] = [call.integer(`${part}-version`), call.value(`${part}-message`)]
+  const choice = { subject, version, message }
+  const serializer = await schemaSerializer(store.schemas, store.formats, choice)
+  return async (inputs) => {
+    const invalid = inputs.findIndex((each) => each !== null && !isUtf8(each))
+    if (invalid >= 0) throw new InvalidValueError(invalid, 'the text is not valid UTF-8')
+    const indexes = inputs.flatMap((each, index) => (each === null ? [] : index))
+    if (indexes.length === 0) return inputs
+    const texts = indexes.map((index) => String(inputs[index]))
+    const serialized = await serializer
+      .serialize(texts, (_, warning) => call.notify(`warning: ${warning}`))
+      .catch((error) => {
+        if (!(error instanceof InvalidValueError)) throw error
+        throw new InvalidValueError(indexes[error.index]!, error.message)
+      })
+    const byIndex = new Map(indexes.map((index, i) => [index, serialized[i]!]))
+    return inputs.map((_, index) => byIndex.get(index) ?? null)
+  }
+}
+
+/** Returns a value in a form that also survives the JSON of the control API. */
+function exactValue(value: Buffer): string | { readonly base64: string } {
+  return isUtf8(value) ? value.toString() : { base64: value.toString('base64') }
+}

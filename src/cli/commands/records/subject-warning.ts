@@ -1,0 +1,33 @@
+import { systemClock } from '../../../env/time/clock.js'
+import { SCHEMAS_TOPIC } from '../../../schema-registry/schemas-log.js'
+import type { CommandContext } from '../../context/command.js'
+import { openSchemaStore } from '../../context/schema-store.js'
+
+/** The warning is optional, so a slow or inaccessible registry must not block or fail the command. */
+const TIMEOUT_MS = 3000
+
+/** Returns a warning about values without a schema, if their topic has a value subject. */
+export async function plainValueWarnings(call: CommandContext, topic: string): Promise<string[]> {
+  const subject = `${topic}-value`
+  const subjects = await new Promise<readonly string[]>((resolve) => {
+    const timer = systemClock.after(TIMEOUT_MS, () => resolve([]))
+    void subjectsOf(call)
+      .then(resolve, () => resolve([]))
+      .finally(() => timer.cancel())
+  })
+  if (!subjects.includes(subject)) return []
+  return [
+    `Topic ${topic} has the subject ${subject}, but values ${call.has('dry-run') ? 'would be' : 'were'} written without a schema, which its deserializers reject. To serialize them, add --value-subject ${subject}`,
+  ]
+}
+
+async function subjectsOf(call: CommandContext): Promise<readonly string[]> {
+  if (!call.has('schema-registry')) {
+    // A Kafka connection would appear in the journal of a test broker, and trigger its faults.
+    if (!('brokers' in (await call.operations()))) return call.api.subjects()
+    const topics = await (await call.kafka()).brokers.topics()
+    if (!topics.some(({ name }) => name === SCHEMAS_TOPIC)) return []
+  }
+  const { schemas, formats } = await openSchemaStore(call)
+  return schemas.subjects({}).finally(() => formats.close())
+}

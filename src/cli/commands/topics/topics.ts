@@ -1,0 +1,232 @@
+import { byName, describeConfigs } from '../../../admin/configs.js'
+import type { Topic } from '../../../harness/control/models.js'
+import type { Of } from '../../../http/schema.js'
+import { ConfigResourceType } from '../../../metadata/config/resource.js'
+import { counted } from '../../../util/format.js'
+import type { CommandContext, CommandForm, CommandOutput } from '../../context/command.js'
+import type { OptionSyntax } from '../../parsing/parser.js'
+import { isUnsignedInteger, parseKeyValue, UsageError } from '../../parsing/usage.js'
+import { cell, tableWithNotes } from '../../terminal/table.js'
+import { configChanges } from '../cluster/configs.js'
+import { TOPIC_ALIASES } from '../common/common-options.js'
+
+/** Limits of the protocol's int32 and int16 fields. */
+const MAX_PARTITIONS = 2 ** 31 - 1
+const MAX_REPLICAS = 2 ** 15 - 1
+
+const LOCAL_REPLICA = 'local replica, can be stale'
+
+const set: OptionSyntax = {
+  value: 'KEY=VALUE',
+  short: 'c',
+  help: 'Set a topic config',
+  multiple: true,
+}
+const SET_ALIASES = { ...TOPIC_ALIASES, '-s, --config, --topic-config': '--set' }
+
+export const topicCommands: readonly CommandForm[] = [
+  {
+    words: 'topics',
+    help: 'List topics, except internal ones',
+    hints: {
+      '-i, --internal': 'use samsa tool kafka-topics --bootstrap-server HOST:PORT --list',
+      '-d, --detailed, --describe': 'use samsa topics describe TOPIC',
+      '--create': 'use samsa topics create TOPIC',
+    },
+    aliases: { '--list': '' },
+    run: async (call) => {
+      const json = await (await call.operations()).topics()
+      const rows = json.topics.map((t) => [t.name, t.partitionCount, t.messageCount])
+      const names = ['TOPIC', 'PARTITIONS', 'MESSAGES']
+      const notes = json.topics.map(({ unavailablePartitions: count, usesLocalReplicas }) =>
+        [
+          count && `incomplete: ${counted(count, 'partition')} unavailable`,
+          usesLocalReplicas && LOCAL_REPLICA,
+        ]
+          .filter(Boolean)
+          .join('; '),
+      )
+      return { json, lines: tableWithNotes(names, rows, notes) }
+    },
+  },
+  {
+    words: 'topics describe',
+    args: ['TOPIC'],
+    help: 'Show the partitions, replicas and configs of a topic',
+    options: { 'all-configs': { help: 'Include the configs that have their default values' } },
+    aliases: {
+      ...TOPIC_ALIASES,
+      '-a, -c, --all, --configs, --print-all, --print-configs': '--all-configs',
+      '-p, --print-partitions': '',
+    },
+    run: describeTopic,
+  },
+  {
+    words: 'topics create',
+    args: ['TOPIC...'],
+    help: 'Create topics',
+    options: {
+      partitions: { value: 'N', help: 'Number of partitions (default: num.partitions)' },
+      replicas: { value: 'N', help: 'Replication factor (default: default.replication.factor)' },
+      set,
+    },
+    aliases: { ...SET_ALIASES, '--replication-factor': '--replicas' },
+    hints: { '--if-not-exists': 'samsa tool kafka-topics --create has this option' },
+    run: (call) => forEachTopic(call, createTopic),
+  },
+  {
+    words: 'topics alter',
+    args: ['TOPIC'],
+    help: 'Add partitions or change configs',
+    options: {
+      partitions: { value: 'N', help: 'Increase the number of partitions to N' },
+      set,
+      unset: { value: 'KEY', help: 'Reset a config to its default', multiple: true },
+    },
+    aliases: { ...SET_ALIASES, '-d, --delete': '--unset' },
+    hints: { '-r, --replicas, --replication-factor': 'use samsa tool kafka-reassign-partitions' },
+    run: (call) => alterTopic(call, call.integer('partitions', MAX_PARTITIONS)),
+  },
+  {
+    words: 'topics add-partitions',
+    args: ['TOPIC'],
+    help: 'Add a number of partitions',
+    options: { num: { value: 'N', help: 'Number of partitions to add' } },
+    aliases: TOPIC_ALIASES,
+    hints: { '-p, --partitions': 'use --num N, or samsa topics alter TOPIC --partitions TOTAL' },
+    run: async (call) => {
+      const added = call.integer('num', MAX_PARTITIONS)
+      if (added === undefined) throw new UsageError('--num N is required')
+      const { partitions } = await (await call.kafka()).topic(call.args[0]!)
+      return alterTopic(call, Math.min(partitions.length + added, MAX_PARTITIONS))
+    },
+  },
+  {
+    words: 'topics trim',
+    args: ['TOPIC'],
+    help: 'Delete the records before an offset or a time',
+    options: {
+      before: { value: 'PLACE', help: "An offset, a date, or a relative time such as '1h ago'" },
+      partition: { value: 'N', help: 'Trim only this partition' },
+    },
+    aliases: {
+      ...TOPIC_ALIASES,
+      '-o, --offset': '--before',
+      '--partitions': '--partition',
+      '--no-confirm': '',
+    },
+    run: async (call) => (await import('./trim-topic.js')).trimTopic(call),
+  },
+  {
+    words: 'topics purge',
+    args: ['TOPIC'],
+    help: 'Empty a topic: delete its records, but keep its configs and offsets',
+    aliases: TOPIC_ALIASES,
+    run: async (call) => {
+      const json = await (await call.kafka()).purgeTopic(call.args[0]!)
+      return { json, lines: [`purged topic ${cell(call.args[0])}`] }
+    },
+  },
+  {
+    words: 'topics delete',
+    args: ['TOPIC...'],
+    help: 'Delete topics',
+    aliases: TOPIC_ALIASES,
+    run: (call) => forEachTopic(call, deleteTopic),
+  },
+]
+
+/** Changes each named topic. Every change is confirmed immediately, because a later one can fail. */
+async function forEachTopic(
+  call: CommandContext,
+  change: (call: CommandContext, name: string) => Promise<CommandOutput>,
+): Promise<CommandOutput> {
+  if (call.args.length === 1) return change(call, call.args[0]!)
+  const number = call.args.slice(1).find(isUnsignedInteger)
+  if (number !== undefined) {
+    throw new UsageError(
+      `'${number}' looks like a count: use --partitions to create partitions, or a separate command for a topic of that name`,
+    )
+  }
+  const topics: unknown[] = []
+  for (const name of call.args) {
+    const { json, lines, terminalLines = lines } = await change(call, name)
+    topics.push(json)
+    if (!call.has('json')) for (const line of terminalLines) call.print(line)
+  }
+  return { json: { topics }, lines: [] }
+}
+
+async function describeTopic(call: CommandContext): Promise<CommandOutput> {
+  const topic = await (await call.operations()).topic(call.args[0]!)
+  if (!call.has('all-configs')) return topicOutput(topic)
+  const { client } = (await call.kafka()).brokers
+  const all = await describeConfigs(client, ConfigResourceType.TOPIC, topic.name)
+  const configs = Object.fromEntries(all.toSorted(byName).map(({ name, value }) => [name, value]))
+  return topicOutput({ ...topic, configs })
+}
+
+const configsToSet = (call: CommandContext): Map<string, string> =>
+  new Map(call.values('set').map((text) => parseKeyValue('--set', text)))
+
+async function createTopic(call: CommandContext, name: string): Promise<CommandOutput> {
+  const replicationFactor = call.integer('replicas', MAX_REPLICAS)
+  const partitions = call.integer('partitions', MAX_PARTITIONS)
+  const topic = { name, partitions, configs: Object.fromEntries(configsToSet(call)) }
+  const json =
+    replicationFactor === undefined
+      ? await (await call.operations()).createTopic(topic)
+      : await (await call.kafka()).createTopic({ ...topic, replicationFactor })
+  const size = counted(json.partitions.length, 'partition')
+  return { ...topicOutput(json), terminalLines: [`created topic ${cell(name)} with ${size}`] }
+}
+
+async function alterTopic(
+  call: CommandContext,
+  partitions: number | undefined,
+): Promise<CommandOutput> {
+  const [name, configs, unset] = [call.args[0]!, configsToSet(call), call.values('unset')]
+  const json = await (await call.kafka()).alterTopic(name, partitions, configs, unset)
+  const changes = configChanges(configs, unset)
+  if (partitions !== undefined) changes.push(`it has ${counted(partitions, 'partition')}`)
+  const sentence =
+    changes.length === 0
+      ? `topic ${name} is unchanged: specify --partitions, --set or --unset`
+      : `altered topic ${name}: ${changes.join('; ')}`
+  return { ...topicOutput(json), terminalLines: [cell(sentence)] }
+}
+
+async function deleteTopic(call: CommandContext, name: string): Promise<CommandOutput> {
+  const json = await (await call.operations()).deleteTopic(name)
+  return { json, lines: [`deleted topic ${cell(name)}`] }
+}
+
+function topicOutput(json: Of<typeof Topic>) {
+  const rows = json.partitions.map((each) => [
+    each.partition,
+    each.leader < 0 ? 'none' : each.leader,
+    each.leaderEpoch,
+    each.logStartOffset,
+    each.lastStableOffset,
+    each.highWatermark,
+    each.logEndOffset,
+    each.replicas?.join(),
+    each.isr?.join() || null,
+  ])
+  const notes = json.partitions.map((each) =>
+    each.isAvailable === false ? 'unavailable' : each.isLocalReplica ? LOCAL_REPLICA : '',
+  )
+  const names = [
+    'PARTITION',
+    'LEADER',
+    'EPOCH',
+    'START',
+    'STABLE',
+    'HIGH-WATERMARK',
+    'END',
+    'REPLICAS',
+    'ISR',
+  ]
+  const configs = Object.entries(json.configs).map(([name, value]) => `${name}=${cell(value)}`)
+  return { json, lines: [...tableWithNotes(names, rows, notes), ...configs] }
+}

@@ -1,0 +1,54 @@
+import type { KafkaOperations } from '../../harness/control/kafka-operations.js'
+import type { Operations } from '../../harness/control/operations.js'
+import type { Environment } from '../parsing/environment.js'
+import type { CommandSyntax, ParsedArguments } from '../parsing/parser.js'
+import type { ControlClient } from './control-client.js'
+
+/** The ways in which a command can reach a cluster. */
+export interface Connections {
+  /** The control API. @throws UsageError if no address is specified */
+  readonly api: ControlClient
+  /** Uses the control API if one is specified, and the Kafka protocol otherwise. */
+  operations(): Promise<Operations>
+  /** Always uses the Kafka protocol. */
+  kafka(): Promise<KafkaOperations>
+}
+
+/** Output other than lines on stdout. */
+export interface Streams {
+  /** Writes to stdout without a line break, and resolves when it has been flushed. */
+  readonly write: (data: string | Uint8Array) => Promise<void>
+  /** Reports on stderr that the output is incomplete or degraded. */
+  readonly notify: (message: string) => void
+  /** Sets the exit code of a command that prints its result (default: 0). */
+  readonly setExitCode?: (exitCode: number) => void
+  /** Whether stdout is a terminal. Otherwise, scripts may depend on the layout. */
+  readonly isTerminal?: boolean
+}
+
+/** The parsed arguments and I/O of one command invocation. */
+export interface CommandContext extends Connections, ParsedArguments, Streams {
+  /** @throws UsageError unless the value is an integer from 0 to `max` */
+  integer(name: string, max?: number): number | undefined
+  readonly environment: Environment
+  /** Prints a line while the command is still running. */
+  readonly print: (line: string) => void
+}
+
+export interface CommandOutput {
+  /** Output for `--json`; undefined if everything has been printed already. */
+  readonly json: unknown
+  /** Replaces `json` with JSON that is already serialized. */
+  readonly jsonText?: string
+  /** Human-readable output. */
+  readonly lines: readonly string[]
+  /** Replaces `lines` on a terminal. */
+  readonly terminalLines?: readonly string[]
+}
+
+/** A command or subcommand with its implementation. */
+export interface CommandForm extends CommandSyntax {
+  /** Whether the command only reads from the control API, and may use the port of the console. */
+  readonly findsLocalBroker?: boolean
+  readonly run: (call: CommandContext) => Promise<CommandOutput>
+}

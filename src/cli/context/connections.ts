@@ -1,0 +1,139 @@
+import { ActiveController } from '../../client/active-controller.js'
+import { ClusterClient, UnreachableError } from '../../client/cluster-client.js'
+import type { SocketTransportOptions } from '../../client/socket-transport.js'
+import { systemNetwork } from '../../env/net/node-network.js'
+import { systemRandom } from '../../env/random.js'
+import { systemClock } from '../../env/time/clock.js'
+import { KafkaOperations } from '../../harness/control/kafka-operations.js'
+import type { Health } from '../../harness/control/models.js'
+import type { Operations } from '../../harness/control/operations.js'
+import type { Of } from '../../http/schema.js'
+import { clientSecurity } from '../../security/client-config.js'
+import { ALIAS_FILE, bootstrapAddresses, resolveBootstrap } from '../discovery/bootstrap.js'
+import { resolveControlToken } from '../discovery/control-token.js'
+import { DEFAULT_ADDRESS } from '../discovery/default-address.js'
+import type { Environment } from '../parsing/environment.js'
+import { UsageError } from '../parsing/usage.js'
+import type { Connections } from './command.js'
+import { type ClientProperties, localClientConfig, readClientConfig } from './command-config.js'
+import { ControlClient, controlUrl, hasControlUrl } from './control-client.js'
+import { ControlOperations } from './control-operations.js'
+
+interface ClientOverrides
+  extends Partial<
+    Pick<SocketTransportOptions, 'clientId' | 'reconnectBackoffMs' | 'reconnectBackoffMaxMs'>
+  > {
+  /** The security settings to use without `--command-config`. */
+  readonly properties?: ClientProperties
+}
+
+/** Connects on demand to the cluster that the options and the environment specify. */
+export class LazyConnections implements Connections {
+  #kafka: Promise<KafkaOperations> | undefined
+  #controller: Promise<ActiveController> | undefined
+
+  constructor(
+    private readonly option: (
+      name: 'bootstrap' | 'command-config' | 'control' | 'control-token',
+    ) => string | undefined,
+    readonly environment: Environment,
+    private readonly client: ClientOverrides = {},
+  ) {}
+
+  get api(): ControlClient {
+    return new ControlClient(
+      controlUrl(this.option('control'), this.environment),
+      resolveControlToken(this.option('control-token'), this.environment),
+    )
+  }
+
+  operations(): Promise<Operations> {
+    return this.#usesControlApi ? Promise.resolve(new ControlOperations(this.api)) : this.kafka()
+  }
+
+  kafka(): Promise<KafkaOperations> {
+    this.#kafka ??= this.#connect()
+    return this.#kafka
+  }
+
+  /** Connects to the active controller, for addresses that refer to controllers. */
+  controller(): Promise<ActiveController> {
+    this.#controller ??= this.#resolveTarget().then(({ addresses, options }) =>
+      ActiveController.connect(addresses, options),
+    )
+    return this.#controller
+  }
+
+  async close(): Promise<void> {
+    const kafka = await this.#kafka?.catch(() => undefined)
+    kafka?.brokers.close()
+    const controller = await this.#controller?.catch(() => undefined)
+    controller?.close()
+  }
+
+  get #usesControlApi(): boolean {
+    const hasBootstrap = this.option('bootstrap') !== undefined
+    const usesControlApi = !hasBootstrap && hasControlUrl(this.option('control'), this.environment)
+    if (!usesControlApi && this.option('control-token') !== undefined) {
+      throw new UsageError(
+        '--control-token requires --control or SAMSA_CONTROL_URL, and cannot be used with --bootstrap',
+      )
+    }
+    return usesControlApi
+  }
+
+  async #connect(): Promise<KafkaOperations> {
+    const { text, addresses, options } = await this.#resolveTarget()
+    try {
+      const brokers = await ClusterClient.connect(addresses, options)
+      return new KafkaOperations(brokers, options.clock)
+    } catch (error) {
+      const hint = unreachableHint(text, this.option('bootstrap') !== undefined)
+      if (!(error instanceof UnreachableError) || hint === undefined) throw error
+      throw new UnreachableError(`${error.message}; ${hint}`, { cause: error })
+    }
+  }
+
+  /** Resolves the bootstrap addresses and security settings. */
+  async #resolveTarget() {
+    const config = this.option('command-config')
+    const { properties: given, ...overrides } = this.client
+    const properties = config === undefined ? given : readClientConfig(config)
+    const text = await this.#bootstrap(properties)
+    const addresses = bootstrapAddresses(text)
+    const [clock, random] = [systemClock, systemRandom]
+    const login = properties ?? (await localClientConfig(addresses, this.environment))
+    const security = login && (await clientSecurity(login, { clock, random }))
+    const options = {
+      network: systemNetwork,
+      clock,
+      random,
+      clientId: 'samsa',
+      security,
+      ...overrides,
+    }
+    return { text, addresses, options }
+  }
+
+  async #bootstrap(config?: ReadonlyMap<string, string>): Promise<string> {
+    if (this.#usesControlApi) {
+      // An isolated broker accepts clients, but has stale metadata and records.
+      const { currentServers, bootstrapServers } = await this.api.get<Of<typeof Health>>('/health')
+      return currentServers ?? bootstrapServers
+    }
+    const given = this.option('bootstrap')
+    return resolveBootstrap(given ?? config?.get('bootstrap.servers'), this.environment)
+  }
+}
+
+/**
+ * Suggests a fix for an unreachable bootstrap address.
+ * @param isGiven whether an option has specified it, which need not be `--bootstrap`
+ */
+export function unreachableHint(bootstrap: string, isGiven: boolean): string | undefined {
+  if (bootstrap === DEFAULT_ADDRESS) {
+    if (isGiven) return 'start a broker with samsa start'
+    return 'start a broker with samsa start, or specify one with --bootstrap HOST:PORT'
+  }
+  return /^[a-z][\w-]*$/i.test(bootstrap) ? `no such alias in ${ALIAS_FILE}` : undefined
+}

@@ -1,0 +1,65 @@
+import { END, FIRST, type Position } from '../../admin/position.js'
+import { systemClock } from '../../env/time/clock.js'
+import type { Duration } from '../../harness/api/running-broker.js'
+import { durationMs } from '../../harness/nodes/broker-clock.js'
+import { timestampMs } from '../../record-io/values/timestamp.js'
+import { parseAge } from '../../util/age.js'
+import { isUnsignedInteger, UsageError } from './usage.js'
+
+const NAMED: ReadonlyMap<string, Position> = new Map(
+  Object.entries({
+    earliest: FIRST,
+    start: FIRST,
+    beginning: FIRST,
+    oldest: FIRST,
+    latest: END,
+    end: END,
+    newest: END,
+  }),
+)
+/** The start of an ISO 8601 date. */
+const DATE = /^\d{4}-/
+
+/**
+ * Parses an offset, `earliest`, `latest`, a relative time (`1h ago`), an ISO 8601 date or `@TIMESTAMP`.
+ *
+ * @throws UsageError
+ */
+export function parsePosition(option: string, text: string): Position {
+  const named = NAMED.get(text)
+  if (named !== undefined) return named
+  if (isUnsignedInteger(text)) return { offset: Number(text) }
+  const timeMs = parseTime(text.replace(/^s?@/, ''), text.startsWith('s@'))
+  // Negative timestamps have special meanings in ListOffsets.
+  if (timeMs !== undefined) return { timestampMs: BigInt(Math.max(0, timeMs)) }
+  const expected =
+    "an offset, earliest, latest, a relative time such as 90s or '1h ago', an ISO 8601 date, or @ and a Unix timestamp"
+  throw new UsageError(`--${option} ${text}: expected ${expected}`)
+}
+
+/** @param isMilliseconds whether a ten-digit number means milliseconds too, instead of seconds */
+function parseTime(text: string, isMilliseconds: boolean): number | undefined {
+  if (/^\d{10}$/.test(text) && !isMilliseconds) return Number(text) * 1000
+  if (/^\d{1,13}$/.test(text)) return Number(text)
+  if (DATE.test(text)) return timestampMs(text)
+  const agoMs = parseAge(text.replace(/^-/, ''))
+  return agoMs === undefined ? undefined : systemClock.now() - agoMs
+}
+
+/** Splits the values of a repeatable option at commas. */
+export const listOf = (values: readonly string[]): string[] =>
+  values.flatMap((text) => text.split(','))
+
+/**
+ * Parses a duration such as `90s` into milliseconds.
+ *
+ * @param describeError builds the error message for invalid text
+ * @throws UsageError
+ */
+export function parseDuration(text: string, describeError: (text: string) => string): number {
+  try {
+    return durationMs(text as Duration)
+  } catch {
+    throw new UsageError(describeError(text))
+  }
+}

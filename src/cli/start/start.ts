@@ -1,0 +1,390 @@
+import type { TopicToCreate } from '../../admin/admin.js'
+import { loadConsole } from '../../console/load-console.js'
+import { absolutePath } from '../../env/disk/absolute-path.js'
+import { isDirectoryRemoved } from '../../env/disk/disk.js'
+import { MemoryStore } from '../../env/disk/memory-disk.js'
+import { mountPoints, writeDenial } from '../../env/disk/mounts.js'
+import { NodeDisk } from '../../env/disk/node-disk.js'
+import { type Logger, withFields } from '../../env/logger.js'
+import { addressText } from '../../env/net/address-text.js'
+import { openHealthSocket } from '../../env/net/health-socket.js'
+import { interfaceAddresses } from '../../env/net/host.js'
+import { parentEnded, STOP_ON_EOF_VARIABLE, stdinClosed } from '../../env/process/processes.js'
+import { systemClock } from '../../env/time/clock.js'
+import { isExplored, joinExploration } from '../../explore/trial/join.js'
+import type { BrokerOptions } from '../../harness/api/running-broker.js'
+import type { ClusterOptions } from '../../harness/cluster/running-cluster.js'
+import type { CliNodeOptions } from '../../harness/nodes/broker-parts.js'
+import { isStrict } from '../../harness/options/profiles.js'
+import type { ProjectOptions } from '../../harness/project/project.js'
+import type { BrokerSecurity } from '../../harness/security/broker-security.js'
+import {
+  DEFAULT_MEMORY_BYTES,
+  entriesOf,
+  type NodeConfiguration,
+} from '../../node/node-properties.js'
+import { openBackgroundHandle } from '../discovery/background-broker.js'
+import { publishConsoleUrl } from '../discovery/console-discovery.js'
+import { resolveControlToken } from '../discovery/control-token.js'
+import { DEFAULT_PORT } from '../discovery/default-address.js'
+import type { StartResult } from '../discovery/started.js'
+import { createLogger, NODE_VARIABLE } from '../terminal/log.js'
+import { exitProcess, Signals } from '../terminal/signals.js'
+import {
+  ignoreClosedOutput,
+  isStderrTerminal,
+  isStdoutTerminal,
+  print,
+} from '../terminal/terminal.js'
+import { withFileVariables } from './image/bitnami.js'
+import {
+  limitReplicas,
+  parseStartupTopics,
+  StartupTopics,
+  seedOfTopics,
+} from './image/startup-topics.js'
+import { checkVolumes } from './image/volumes.js'
+import { isSecured, type StartArguments } from './options/arguments.js'
+import { buildConfiguration } from './options/configuration.js'
+import {
+  containerLogLevel,
+  containerRegistryPort,
+  selectClusterId,
+  startedLines,
+} from './options/container.js'
+import { KEYS_WITHOUT_FLAGS } from './options/resolve-arguments.js'
+import { type NodeListeners, startPlainBroker, startPlainController } from './plain-node.js'
+import type { SecuredStartOptions } from './security/start-secured.js'
+import { welcome } from './welcome.js'
+
+const FAILED = 1
+/** Separate from the single-node directory, which has a different layout. */
+const DEFAULT_CLUSTER_DIR = 'samsa-cluster'
+
+/**
+ * Runs a broker, controller or cluster until a signal stops it, or until it fails without a control API that
+ * could restart it.
+ *
+ * @param onStarted called when startup is complete
+ * @returns the exit code
+ * @throws Error with a user-facing message if startup fails
+ */
+export async function start(given: StartArguments, onStarted: () => void): Promise<number> {
+  ignoreClosedOutput()
+  const args = await withRelease(given.container ? withContainerOptions(given) : given)
+  const background = await openBackgroundHandle(process.env)
+  const level = args.logLevel ?? (isStderrTerminal() ? 'warn' : 'info')
+  const format = background !== undefined ? 'text' : isStderrTerminal() ? 'coloured' : 'json'
+  const baseLogger = createLogger(level, format)
+  const { [NODE_VARIABLE]: node } = process.env
+  const logger = node === undefined ? baseLogger : withFields(baseLogger, { node: Number(node) })
+  let fail: (exitCode: number) => void = () => {}
+  const failed = new Promise<number>((resolve) => {
+    fail = resolve
+  })
+  const signals = new Signals(logger)
+  const orphaned = ownerEnded(args).then(() => {
+    if (!signals.isReady) exitProcess(0)
+    return 0
+  })
+  const onFailure = (error?: Error): void => {
+    // With the control API, a test can restart the broker, for example after a disk-full fault.
+    if (args.controlPort === undefined || isDirectoryRemoved(error)) fail(FAILED)
+  }
+  const started = await (args.brokers === undefined
+    ? startNode(args, logger, onFailure)
+    : startBrokers(args, args.brokers, logger, onFailure))
+  signals.isReady = true
+  onStarted()
+  const place = isStdoutTerminal() ? 'foreground' : undefined
+  const { projectNote } = args
+  for (const line of welcome({ ...started, projectNote }, process.env, place)) print(line)
+  if (args.container) for (const line of startedLines(started.nodeId)) print(line)
+  // Do not record consoles of ephemeral ports: they are not looked up, and killed brokers would accumulate.
+  const isDiscoverable = args.port !== 0 || background !== undefined
+  const unpublish =
+    isDiscoverable && started.consoleUrl !== undefined
+      ? publishConsoleUrl(started.addresses, started.consoleUrl, process.env)
+      : undefined
+  background?.publish(started)
+  const closeHealthSocket = await reportHealth(logger)
+  const requested = background?.stopRequested().then(() => 0) ?? failed
+  const exitCode = await Promise.race([signals.stopped, failed, orphaned, requested])
+  unpublish?.()
+  closeHealthSocket?.()
+  await started.close()
+  logger.info({}, 'stopped')
+  // After a failure, `samsa logs` must still show the cause.
+  if (exitCode !== FAILED) background?.remove()
+  return exitCode
+}
+
+/** Opens the socket that the image's health check reads. Returns a function that closes it. */
+async function reportHealth(logger: Logger): Promise<(() => void) | undefined> {
+  const { SAMSA_HEALTH_SOCKET: name, [NODE_VARIABLE]: node } = process.env
+  // The nodes of a multi-process cluster inherit the variable, but their parent responds.
+  if (!name || node !== undefined) return undefined
+  return openHealthSocket(name).catch((error: Error) => {
+    logger.warn({ err: error }, 'Failed to open the socket for the health check')
+    return undefined
+  })
+}
+
+/** Resolves when the parent process exits or closes stdin, if the broker is configured to stop then. */
+function ownerEnded({ exitWithParent }: StartArguments): Promise<void> {
+  return Promise.race([
+    ...(exitWithParent ? [parentEnded(systemClock)] : []),
+    ...(process.env[STOP_ON_EOF_VARIABLE] === '1' ? [stdinClosed()] : []),
+  ])
+}
+
+/** Takes options from the container environment unless the command line sets them. */
+function withContainerOptions(args: StartArguments): StartArguments {
+  const { schemaRegistryPort = containerRegistryPort(process.env) } = args
+  const { asVersion = process.env.SAMSA_AS_VERSION || undefined } = args
+  const logLevel = args.logLevel ?? containerLogLevel(process.env)
+  return { ...args, schemaRegistryPort, asVersion, logLevel }
+}
+
+/** Adds the settings for `--as-version`, which controllers need too. */
+async function withRelease(args: StartArguments): Promise<StartArguments> {
+  if (args.asVersion === undefined) return args
+  const { releaseSettings } = await import('../../harness/faults/release-versions.js')
+  return { ...args, settings: [...releaseSettings(args.asVersion), ...args.settings] }
+}
+
+async function startNode(
+  args: StartArguments,
+  logger: Logger,
+  onFailure: (error?: Error) => void,
+): Promise<StartResult> {
+  const files = new NodeDisk()
+  const disk = args.memory
+    ? new MemoryStore(args.project?.memoryBytes ?? DEFAULT_MEMORY_BYTES)
+    : files
+  const configuration = buildConfiguration(args, disk, files, process.env)
+  const directories = args.memory ? undefined : configuration.directories
+  if (args.container && directories) reportVolumes(configuration, directories, logger)
+  const clusterId =
+    args.clusterId ??
+    (args.container
+      ? selectClusterId(withFileVariables(process.env, files), configuration, disk)
+      : undefined)
+  const { seeds } = args
+  const topics = args.container
+    ? limitReplicas(parseStartupTopics(process.env), configuration, logger)
+    : []
+  for (const warning of configuration.warnings) logger.warn({}, warning)
+  const place = { directory: directories?.[0], configuration, logger }
+  return withSecurity(args, place, async (security, properties = configuration.properties) => {
+    const bindsAllInterfaces = args.container && args.controlPort === undefined
+    // Containers that connect to the broker also need the schema registry.
+    const registryBindsAllInterfaces = args.container || args.dockerPort !== undefined
+    const node = {
+      ...configuration,
+      properties,
+      disk,
+      clusterId,
+      security,
+      bindsAllInterfaces,
+      registryBindsAllInterfaces,
+      isClusterProcess: process.env[NODE_VARIABLE] !== undefined,
+    }
+    const servesClients = !isControllerOnly(node)
+    if (!servesClients && args.schemaRegistryPort !== undefined) {
+      throw new Error(
+        '--schema-registry: requires the broker role, because schemas are stored in a topic',
+      )
+    }
+    let running: NodeListeners
+    const isTested = !isPlain(args) || (servesClients && interceptsClients(args))
+    if (isTested) running = await startTestBroker(args, node, topics, logger, onFailure)
+    else if (!servesClients && seeds.length === 0) {
+      running = await startPlainController({ ...node, logger, onFailure })
+    } else {
+      const { profile, consolePort, schemaRegistryPort } = args
+      running = await startPlainBroker({
+        ...node,
+        topics,
+        seeds,
+        profile,
+        consolePort,
+        schemaRegistryPort,
+        logger,
+        onFailure,
+      })
+    }
+    return {
+      ...describeListeners(running, node.wildcardListener && args.host),
+      directories,
+      servesClients,
+      nodeId: properties.get('node.id'),
+    }
+  })
+}
+
+function describeListeners(
+  running: NodeListeners,
+  wildcardHost: string | undefined,
+): Omit<StartResult, 'directories' | 'servesClients'> {
+  const endpoint = running.endpoints[0]!
+  const hosts = wildcardHost === undefined ? [] : interfaceAddresses(wildcardHost)
+  return {
+    addresses: addressText(endpoint),
+    otherAddresses: hosts.map((host) => addressText({ ...endpoint, host })),
+    controlUrl: running.controlUrl,
+    consoleUrl: running.consoleUrl,
+    schemaRegistryUrl: running.schemaRegistry?.url,
+    close: () => running.close(),
+  }
+}
+
+/** @throws Error with a user-facing message if no directory is writable */
+function reportVolumes(
+  { properties }: NodeConfiguration,
+  directories: readonly string[],
+  logger: Logger,
+): void {
+  const all = new Set([...directories, ...entriesOf(properties.get('metadata.log.dir'))])
+  for (const warning of checkVolumes([...all], mountPoints(), writeDenial)) logger.warn({}, warning)
+}
+
+/** Calls `run` with the credentials and complete node properties for `--tls` and `--user`, if given. */
+async function withSecurity(
+  args: StartArguments,
+  options: SecuredStartOptions,
+  run: (
+    security?: BrokerSecurity,
+    properties?: ReadonlyMap<string, string>,
+  ) => Promise<StartResult>,
+): Promise<StartResult> {
+  if (!isSecured(args)) return run()
+  const { startSecured } = await import('./security/start-secured.js')
+  return startSecured(args, options, run)
+}
+
+async function startBrokers(
+  args: StartArguments,
+  brokers: number,
+  logger: Logger,
+  onFailure: (error?: Error) => void,
+): Promise<StartResult> {
+  const { port = DEFAULT_PORT, dataDir = DEFAULT_CLUSTER_DIR, memory } = args
+  if (args.separateProcesses) {
+    const { startBrokerProcesses } = await import('./broker-processes.js')
+    return startBrokerProcesses({ args, brokers, port, directory: dataDir, logger, onFailure })
+  }
+  const { TestCluster } = await import('../../harness/cluster/test-cluster.js')
+  const options: ClusterOptions = {
+    brokers,
+    port,
+    profile: args.profile,
+    clock: args.clock,
+    failOnWarnings: args.failOnWarnings,
+    ...(args.asVersion === undefined ? {} : { asVersion: args.asVersion }),
+    ...optionsWithoutFlags(args),
+    config: { ...args.project?.config, ...Object.fromEntries(args.settings) },
+    seed: args.seeds,
+    logger,
+    ...(memory ? {} : { directory: dataDir }),
+    ...httpOptions(args),
+  }
+  const { clusterId, faults, brokerPorts: ports } = args
+  const directory = memory ? undefined : absolutePath(dataDir)
+  return withSecurity(args, { directory, configuration: undefined, logger }, async (security) => {
+    const cluster = await TestCluster.start(options, loadConsole, {
+      clusterId,
+      faults,
+      ports,
+      security,
+      onFailure,
+    })
+    cluster.isolated.onStart = joinExploration
+    await joinExploration(cluster)
+    return {
+      addresses: cluster.bootstrapServers,
+      directories: memory ? undefined : [dataDir],
+      servesClients: true,
+      schemaRegistryUrl: cluster.schemaRegistry?.url,
+      controlUrl: cluster.controlUrl,
+      consoleUrl: cluster.consoleUrl,
+      close: () => cluster.close(),
+    }
+  })
+}
+
+/** Starts a broker with the test features, which are loaded only here. */
+async function startTestBroker(
+  args: StartArguments,
+  node: Omit<CliNodeOptions, 'faults'>,
+  topics: readonly TopicToCreate[],
+  logger: Logger,
+  onFailure: (error?: Error) => void,
+): Promise<NodeListeners> {
+  const { TestBroker } = await import('../../harness/api/test-broker.js')
+  const { profile, clock, asVersion, faults } = args
+  const options: BrokerOptions = {
+    profile,
+    clock,
+    failOnWarnings: args.failOnWarnings,
+    logger,
+    onFailure,
+    ...optionsWithoutFlags(args),
+    seed: args.seeds,
+    ...(asVersion === undefined ? {} : { asVersion }),
+    ...httpOptions(args),
+  }
+  const unreplicated = topics.filter(({ replicationFactor = 1 }) => replicationFactor === 1)
+  const declaredTopics = unreplicated.length > 0 ? seedOfTopics(unreplicated) : undefined
+  const broker = await TestBroker.start(options, loadConsole, { ...node, faults, declaredTopics })
+  // Reports differences, and creates the replicated topics, which a seed cannot describe.
+  const remaining = new StartupTopics(topics, () => broker.parts.usable, systemClock, logger)
+  await remaining.create()
+  broker.isolated.onStart = joinExploration
+  const { endpoints, controlUrl, consoleUrl, schemaRegistry } = await joinExploration(broker)
+  const close = (): Promise<void> => {
+    remaining.close()
+    return broker.close()
+  }
+  return { endpoints, controlUrl, consoleUrl, schemaRegistry, close }
+}
+
+/** Returns the options that only a project file can set. */
+const optionsWithoutFlags = ({ project = {} }: StartArguments): ProjectOptions =>
+  Object.fromEntries(
+    KEYS_WITHOUT_FLAGS.flatMap((key) => (key in project ? [[key, project[key]]] : [])),
+  )
+
+const httpOptions = ({
+  controlPort,
+  controlToken,
+  consolePort,
+  schemaRegistryPort,
+}: StartArguments) => ({
+  consolePort,
+  ...(schemaRegistryPort === undefined ? {} : { schemaRegistry: { port: schemaRegistryPort } }),
+  ...(controlPort === undefined
+    ? {}
+    : { controlPort, controlToken: resolveControlToken(controlToken, process.env) }),
+})
+
+/** Tests whether the node is a controller without the broker role. */
+function isControllerOnly({ properties }: NodeConfiguration): boolean {
+  const roles = entriesOf(properties.get('process.roles'))
+  return roles.length === 1 && roles[0] === 'controller'
+}
+
+/** Tests whether the strict profile, `--as-version` or `samsa explore` must intercept client requests. */
+function interceptsClients({ profile, asVersion }: StartArguments): boolean {
+  if (asVersion !== undefined) return true
+  // The nodes of a multi-process cluster cannot share the state of a trial.
+  return isStrict(profile) || (isExplored() && process.env[NODE_VARIABLE] === undefined)
+}
+
+/** Tests whether all test features are disabled. */
+function isPlain(args: StartArguments): boolean {
+  const { controlPort, clock, faults, project } = args
+  if (project?.acls !== undefined || project?.journal !== undefined) return false
+  if (args.failOnWarnings) return false
+  return controlPort === undefined && clock === 'system' && faults.length === 0
+}
