@@ -43,16 +43,7 @@ export type {
   ProcessedOptions,
   WaitOptions,
 } from './harness/api/expectations.js'
-export {
-  SkippedRecordsError,
-  TestWarningsError,
-  WaitTimeoutError,
-} from './harness/api/expectations.js'
 export type {
-  BrokerClock,
-  BrokerOptions,
-  Duration,
-  JournalOptions,
   ResetOptions,
   RunningBroker,
   RunningBrokers,
@@ -66,13 +57,12 @@ export type {
   TopicOptions,
   TopicSchemas,
 } from './harness/api/running-broker.js'
-export type {
-  ClusterBroker,
-  ClusterOptions,
-  Isolation,
-  LinkOptions,
-  RunningCluster,
-} from './harness/cluster/running-cluster.js'
+export type { ClusterBroker, RunningCluster } from './harness/api/running-cluster.js'
+export {
+  SkippedRecordsError,
+  TestWarningsError,
+  WaitTimeoutError,
+} from './harness/checks/errors.js'
 export type {
   ApiSelector,
   DiskOperation,
@@ -91,21 +81,28 @@ export type {
   LockedRecords,
   RedeliveredRecords,
 } from './harness/faults/faults.js'
-export type { ProfileName } from './harness/options/profiles.js'
+export type { BrokerClock, Duration } from './harness/nodes/logical-clock.js'
+export type { ClientIdentity, SaslMechanism } from './harness/nodes/security/client-access.js'
 export type {
   AclBinding,
   AclFilter,
   AclOperationName,
   AclPattern,
   AclRule,
-} from './harness/security/acl-rule.js'
-export type { ClientIdentity, SaslMechanism } from './harness/security/client-access.js'
+} from './harness/options/acl-rule.js'
+export type { Isolation, LinkOptions } from './harness/options/link-options.js'
+export type { ProfileName } from './harness/options/profiles.js'
 export type {
   Acls,
   SecurityOptions,
   TlsOptions,
   Users,
-} from './harness/security/security-options.js'
+} from './harness/options/security-options.js'
+export type {
+  BrokerOptions,
+  ClusterOptions,
+  JournalOptions,
+} from './harness/options/start-options.js'
 export type { SchemaSeed, SubjectSeed } from './harness/seed/schema-seed.js'
 export type {
   GroupSeed,

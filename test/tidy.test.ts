@@ -26,6 +26,7 @@ const FOLDERS = [
   'observe',
   'schema-registry',
   'record-io',
+  'operations',
   'harness',
   'console',
   'labs',
@@ -34,6 +35,49 @@ const FOLDERS = [
   'cli',
   'testing',
 ]
+/** The same rule for subfolders. The files of the parent folder itself come last. */
+const SUBFOLDERS: Record<string, readonly string[]> = {
+  'src/harness': [
+    'checks',
+    'seed',
+    'faults',
+    'options',
+    'project',
+    'nodes',
+    'cluster',
+    'snapshot',
+    'api',
+    'control',
+  ],
+  'src/harness/nodes': ['security'],
+  'src/cli': [
+    'terminal',
+    'parsing',
+    'discovery',
+    'start',
+    'storage',
+    'context',
+    'tools',
+    'commands',
+  ],
+  'src/cli/start': ['image', 'options', 'security'],
+  'src/cli/commands': [
+    'common',
+    'access',
+    'cluster',
+    'schemas',
+    'records',
+    'topics',
+    'groups',
+    'control',
+    'local',
+    'init',
+    'doctor',
+    'traffic',
+    'labs',
+    'explore',
+  ],
+}
 /** Folders that may import only the listed folders. */
 const RESTRICTED_IMPORTS: Record<string, readonly string[]> = {
   http: ['util', 'protocol', 'env'],
@@ -108,6 +152,21 @@ t.test('a folder imports only from earlier layers', async (t) => {
     violations.map(({ from, to }) => `${from} imports ${to}`),
     [],
   )
+})
+
+t.test('a subfolder imports only from earlier subfolders', async (t) => {
+  for (const [parent, order] of Object.entries(SUBFOLDERS)) {
+    const isInside = (file: string) => file.startsWith(`${parent}/`)
+    const subfolderOf = (file: string) => dirname(file.slice(parent.length + 1)).split('/')[0]!
+    const layers = [...order, '.']
+    const layerOf = (file: string) => layers.indexOf(subfolderOf(file))
+    const existing = new Set(sources.filter(isInside).map(subfolderOf))
+    t.strictSame([...existing].sort(), layers.toSorted(), `the subfolders of ${parent} are listed`)
+    const violations = imports
+      .filter(({ from, to }) => isInside(from) && isInside(to) && layerOf(to) > layerOf(from))
+      .map(({ from, to }) => `${from} imports ${to}`)
+    t.strictSame(violations, [], parent)
+  }
 })
 
 t.test('a test suite imports from no sibling except support and golden', async (t) => {

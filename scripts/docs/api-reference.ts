@@ -23,20 +23,23 @@ interface Module {
   readonly imports: ReadonlyMap<string, string>
 }
 
-/** The sections of the page. A declaration goes into the first one that matches its file. */
+/** The sections of the page. A declaration goes into the first one that matches its `FILE#NAME`. */
 const SECTIONS: readonly (readonly [title: string, files: RegExp])[] = [
   [
     'Starting a broker',
-    /^testing\/start|^harness\/(api\/running-broker|options\/profiles)|^env\/logger/,
+    /^testing\/start|^harness\/(api\/running-broker|nodes\/logical-clock|options\/(profiles|start-options#(?!Cluster)))|^env\/logger/,
   ],
-  ['Clusters', /^harness\/cluster\//],
+  ['Clusters', /^harness\/(api\/running-cluster|options\/(link|start)-options)/],
   ['Exploration', /^testing\/explore|^explore\/|^observe\/diagnosis\/client-/],
-  ['Client options', /^harness\/api\/(client-options|kafkajs-log)|^harness\/security\/client-/],
-  ['Waiting', /^harness\/api\/expectations/],
+  [
+    'Client options',
+    /^harness\/api\/(client-options|kafkajs-log)|^harness\/nodes\/security\/client-/,
+  ],
+  ['Waiting', /^harness\/(api\/expectations|checks\/errors)/],
   ['Topics, groups and the journal', /^(observe|admin)\//],
   ['Seeds and snapshots', /^harness\/(seed|snapshot)\/|^record-io\/|^schema-registry\//],
   ['Faults', /^harness\/faults\/|^util\/name-matcher/],
-  ['Security', /^harness\/security\//],
+  ['Security', /^harness\/options\/(acl-rule|security-options)/],
   ['Kafka APIs and errors', /^protocol\//],
 ]
 
@@ -100,7 +103,8 @@ function page(read: (file: string) => string): string {
   const names = new Set([...all].map(({ name }) => name))
   const sections = SECTIONS.map(([title]) => ({ title, declarations: [] as Declaration[] }))
   for (const declaration of [...all].sort(functionsFirst)) {
-    const section = sections[SECTIONS.findIndex(([, files]) => files.test(declaration.file))]
+    const id = `${declaration.file}#${declaration.name}`
+    const section = sections[SECTIONS.findIndex(([, files]) => files.test(id))]
     if (section === undefined) throw new Error(`Add ${declaration.file} to SECTIONS`)
     section.declarations.push(declaration)
   }

@@ -1,4 +1,4 @@
-import type { Duration } from '../harness/api/running-broker.js'
+import type { Duration } from '../harness/nodes/logical-clock.js'
 import type { ProfileName } from '../harness/options/profiles.js'
 import type { Seed } from '../harness/seed/seed.js'
 import type { ClientWarning } from '../observe/diagnosis/client-warning.js'

@@ -1,5 +1,5 @@
 import { isInternalTopic } from '../broker/internal-topic.js'
-import type { TestCluster } from '../harness/cluster/test-cluster.js'
+import type { TestCluster } from '../harness/test-cluster.js'
 import { brokerConfigs } from '../metadata/config/broker-configs.js'
 import type { ConfigTable } from '../metadata/config/config-def.js'
 import { formatValue, parseKey } from '../metadata/config/parse.js'

@@ -1,8 +1,8 @@
-import type { BrokerOptions } from '../harness/api/running-broker.js'
-import { seedsOf } from '../harness/api/test-brokers.js'
 import { profileIn } from '../harness/options/profiles.js'
+import type { BrokerOptions } from '../harness/options/start-options.js'
 import { loggerOf, withDefaultLogger } from '../harness/options/user-logger.js'
 import { forOneBroker, forTests } from '../harness/project/project.js'
+import { seedsOf } from '../harness/test-brokers.js'
 
 /**
  * Completes a test's options from `SAMSA_PROFILE`, and then from its project file.

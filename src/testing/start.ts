@@ -1,11 +1,12 @@
 import { loadConsole } from '../console/load-console.js'
 import { StallWatch } from '../env/time/stall-watch.js'
 import { joinExploration } from '../explore/trial/join.js'
-import type { BrokerOptions, RunningBroker } from '../harness/api/running-broker.js'
-import { TestBroker } from '../harness/api/test-broker.js'
-import type { ClusterOptions, RunningCluster } from '../harness/cluster/running-cluster.js'
-import { TestCluster } from '../harness/cluster/test-cluster.js'
+import type { RunningBroker } from '../harness/api/running-broker.js'
+import type { RunningCluster } from '../harness/api/running-cluster.js'
 import { checkClusterOptions, checkOptions } from '../harness/options/check-options.js'
+import type { BrokerOptions, ClusterOptions } from '../harness/options/start-options.js'
+import { TestBroker } from '../harness/test-broker.js'
+import { TestCluster } from '../harness/test-cluster.js'
 import { withProject } from './project-options.js'
 
 /**

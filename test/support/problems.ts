@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { systemClock } from '../../src/env/time/clock.js'
-import type { TestParts } from '../../src/harness/api/test-brokers.js'
+import type { TestParts } from '../../src/harness/test-brokers.js'
 import type { RunningBroker } from '../../src/index.js'
 import type { Diagnosis } from '../../src/observe/diagnosis/diagnose.js'
 import { diagnose } from '../../src/observe/diagnosis/diagnose.js'

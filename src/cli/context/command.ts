@@ -1,5 +1,5 @@
-import type { KafkaOperations } from '../../harness/control/kafka-operations.js'
-import type { Operations } from '../../harness/control/operations.js'
+import type { KafkaOperations } from '../../operations/kafka-operations.js'
+import type { Operations } from '../../operations/operations.js'
 import type { Environment } from '../parsing/environment.js'
 import type { CommandSyntax, ParsedArguments } from '../parsing/parser.js'
 import type { ControlClient } from './control-client.js'

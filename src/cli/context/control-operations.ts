@@ -1,5 +1,5 @@
 import type { RecordQuery } from '../../admin/views.js'
-import type { Operations, TopicToCreate } from '../../harness/control/operations.js'
+import type { Operations, TopicToCreate } from '../../operations/operations.js'
 import type { RecordSeed } from '../../record-io/values/record-seed.js'
 import { type ControlClient, path } from './control-client.js'
 

@@ -1,4 +1,4 @@
-import { CONTROL_TOKEN_VARIABLE, checkControlToken } from '../../harness/control/endpoint.js'
+import { CONTROL_TOKEN_VARIABLE, checkControlToken } from '../../harness/options/control-token.js'
 import type { Environment } from '../parsing/environment.js'
 import { UsageError } from '../parsing/usage.js'
 

@@ -1,7 +1,7 @@
 import { END, FIRST, type Position } from '../../admin/position.js'
 import { systemClock } from '../../env/time/clock.js'
-import type { Duration } from '../../harness/api/running-broker.js'
 import { durationMs } from '../../harness/nodes/broker-clock.js'
+import type { Duration } from '../../harness/nodes/logical-clock.js'
 import { timestampMs } from '../../record-io/values/timestamp.js'
 import { parseAge } from '../../util/age.js'
 import { isUnsignedInteger, UsageError } from './usage.js'

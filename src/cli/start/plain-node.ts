@@ -7,17 +7,17 @@ import { machineName } from '../../env/net/host.js'
 import { systemNetwork } from '../../env/net/node-network.js'
 import { systemRandom } from '../../env/random.js'
 import { systemClocks } from '../../env/time/clock.js'
-import type { TestBroker } from '../../harness/api/test-broker.js'
 import { openControlServer } from '../../harness/control/control-server.js'
 import { FaultyDisk } from '../../harness/faults/faulty-disk.js'
 import { brokerClocks } from '../../harness/nodes/broker-clock.js'
 import { BrokerNode } from '../../harness/nodes/broker-node.js'
+import type { BrokerSecurity } from '../../harness/nodes/security/broker-security.js'
 import type { ProfileName } from '../../harness/options/profiles.js'
-import type { BrokerSecurity } from '../../harness/security/broker-security.js'
 import type { LoadedSeed } from '../../harness/seed/loaded-seed.js'
 import type { Seed } from '../../harness/seed/seed.js'
 import { loadSeed } from '../../harness/seed/seed-file.js'
 import { SeedLoader } from '../../harness/seed/seed-loader.js'
+import type { TestBroker } from '../../harness/test-broker.js'
 import type { Endpoint } from '../../metadata/cluster.js'
 import { registrySettings } from '../../metadata/config/schema-validation.js'
 import { ControllerServer } from '../../node/controller-server.js'
@@ -91,7 +91,7 @@ export async function startPlainBroker(options: PlainBrokerOptions): Promise<Nod
   let broker: TestBroker | undefined
   let schemaRegistry: RegistryServer | undefined
   const attachTestFeatures = async (): Promise<TestBroker> => {
-    const { TestBroker } = await import('../../harness/api/test-broker.js')
+    const { TestBroker } = await import('../../harness/test-broker.js')
     const all = [seedOfTopics(options.topics ?? []), ...seeds]
     broker = TestBroker.adopt(node, { profile, logger }, security, all, schemaRegistry)
     return broker

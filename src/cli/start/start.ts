@@ -12,12 +12,11 @@ import { interfaceAddresses } from '../../env/net/host.js'
 import { parentEnded, STOP_ON_EOF_VARIABLE, stdinClosed } from '../../env/process/processes.js'
 import { systemClock } from '../../env/time/clock.js'
 import { isExplored, joinExploration } from '../../explore/trial/join.js'
-import type { BrokerOptions } from '../../harness/api/running-broker.js'
-import type { ClusterOptions } from '../../harness/cluster/running-cluster.js'
 import type { CliNodeOptions } from '../../harness/nodes/broker-parts.js'
+import type { BrokerSecurity } from '../../harness/nodes/security/broker-security.js'
 import { isStrict } from '../../harness/options/profiles.js'
+import type { BrokerOptions, ClusterOptions } from '../../harness/options/start-options.js'
 import type { ProjectOptions } from '../../harness/project/project.js'
-import type { BrokerSecurity } from '../../harness/security/broker-security.js'
 import {
   DEFAULT_MEMORY_BYTES,
   entriesOf,
@@ -274,7 +273,7 @@ async function startBrokers(
     const { startBrokerProcesses } = await import('./broker-processes.js')
     return startBrokerProcesses({ args, brokers, port, directory: dataDir, logger, onFailure })
   }
-  const { TestCluster } = await import('../../harness/cluster/test-cluster.js')
+  const { TestCluster } = await import('../../harness/test-cluster.js')
   const options: ClusterOptions = {
     brokers,
     port,
@@ -321,7 +320,7 @@ async function startTestBroker(
   logger: Logger,
   onFailure: (error?: Error) => void,
 ): Promise<NodeListeners> {
-  const { TestBroker } = await import('../../harness/api/test-broker.js')
+  const { TestBroker } = await import('../../harness/test-broker.js')
   const { profile, clock, asVersion, faults } = args
   const options: BrokerOptions = {
     profile,

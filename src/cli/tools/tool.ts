@@ -1,5 +1,5 @@
 import type { RequestClient } from '../../client/node-client.js'
-import type { KafkaOperations } from '../../harness/control/kafka-operations.js'
+import type { KafkaOperations } from '../../operations/kafka-operations.js'
 import type { SchemaType } from '../../schema-registry/model.js'
 import type { Environment } from '../parsing/environment.js'
 import type { ClientKind } from './client-properties.js'

@@ -1,6 +1,6 @@
 import { OFFSETS_TOPIC } from '../../coordinator/group/offsets-topic.js'
 import { TRANSACTION_STATE_TOPIC } from '../../coordinator/transaction/transaction-config.js'
-import type { TestCluster } from '../../harness/cluster/test-cluster.js'
+import type { TestCluster } from '../../harness/test-cluster.js'
 import {
   AlterPartitionReassignmentsRequest,
   AlterPartitionReassignmentsResponse,

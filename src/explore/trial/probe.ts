@@ -1,6 +1,6 @@
-import type { TestBrokers, TestParts } from '../../harness/api/test-brokers.js'
 import { INTER_BROKER_LISTENER } from '../../harness/cluster/cluster-settings.js'
 import { GroupFaults } from '../../harness/faults/group-faults.js'
+import type { TestBrokers, TestParts } from '../../harness/test-brokers.js'
 import type { ClientWarning } from '../../observe/diagnosis/client-warning.js'
 import { clientWarnings } from '../../observe/diagnosis/client-warnings.js'
 import type { DisturbanceContext } from '../disturbances/disturbance.js'

@@ -4,13 +4,13 @@ import {
   checkIdentity,
   type Login,
   type SaslMechanism,
-} from '../security/client-access.js'
+} from '../nodes/security/client-access.js'
 import {
   type ClientTlsOptions,
   javaSecurity,
   librdkafkaSecurity,
   nodeTls,
-} from '../security/client-settings.js'
+} from '../nodes/security/client-settings.js'
 import { type KafkajsLogEntry, kafkajsLog } from './kafkajs-log.js'
 
 /** Options for kafkajs: `new Kafka(broker.clients.kafkajs())`. */

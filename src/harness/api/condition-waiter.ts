@@ -15,29 +15,27 @@ import type { Journal, JournalEntry } from '../../observe/journal-entry.js'
 import { ApiKey } from '../../protocol/api-keys.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import { counted } from '../../util/format.js'
+import { WaitTimeoutError } from '../checks/errors.js'
+import { describeRequests, listLast } from '../checks/summaries.js'
 import {
   type OptionRules,
   RECORD_QUERY,
   SHARE_RECORD_QUERY,
   type UsageChecks,
   WAIT_OPTIONS,
-} from '../instruments/usage-checks.js'
+} from '../checks/usage-checks.js'
 import type {
   AssignmentExpectation,
   CommitExpectation,
   GroupExpectation,
   WaitOptions,
 } from './expectations.js'
-import { WaitTimeoutError } from './expectations.js'
 import type { TestGroup, TestShareGroup } from './test-groups.js'
 import type { TestTopic } from './test-topic.js'
 
 const DEFAULT_TIMEOUT_MS = 10_000
 /** Poll interval, for changes that no request causes, such as an expired session. */
 const POLL_MS = 20
-/** Limits on the number and length of the observed items in an error message. */
-const MAX_LISTED = 10
-const MAX_ITEM_LENGTH = 120
 
 /** The result of checking a condition once. */
 export interface CheckResult<T> {
@@ -408,28 +406,6 @@ class RequestSignal {
 export const subscriptionsOf = ({ members }: GroupDescription): readonly string[] => [
   ...new Set(members.flatMap(({ subscription }) => subscription)),
 ]
-
-/** Summarizes requests by API, client and errors, for an error message. */
-export function describeRequests(entries: readonly JournalEntry[]): string {
-  if (entries.length === 0) return 'no requests'
-  const counts = new Map<string, number>()
-  for (const { api, clientId, errors } of entries) {
-    const failed = errors.length === 0 ? '' : ` (${errors.join(', ')})`
-    const kind = `${api}${isHttpSelector(api) ? '' : ` from ${clientId}`}${failed}`
-    counts.set(kind, (counts.get(kind) ?? 0) + 1)
-  }
-  return listLast([...counts], ([kind, count]) => (count === 1 ? kind : `${count} × ${kind}`))
-}
-
-/** Lists the last items and counts the others. */
-export function listLast<T>(all: readonly T[], format: (one: T) => string): string {
-  const last = all.slice(-MAX_LISTED).map((each) => {
-    const text = format(each)
-    return text.length > MAX_ITEM_LENGTH ? `${text.slice(0, MAX_ITEM_LENGTH)}…` : text
-  })
-  const before = all.length - last.length
-  return [...(before > 0 ? [`${before} more`] : []), ...last].join('; ')
-}
 
 function formatRecord({ topic, partition, offset, key, value }: RecordView): string {
   const named = key === null ? '' : `${key}: `

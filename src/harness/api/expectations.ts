@@ -1,32 +1,5 @@
 import type { GroupState } from '../../admin/views.js'
 
-/** Thrown when a wait times out. The message names the expected and the observed state. */
-export class WaitTimeoutError extends Error {
-  /** @param saw the last observed state, which the message summarizes */
-  constructor(
-    message: string,
-    readonly saw: unknown,
-  ) {
-    super(message)
-    this.name = 'WaitTimeoutError'
-  }
-}
-
-/** Thrown by a wait when a group has skipped records of the current test. The message names them. */
-export class SkippedRecordsError extends Error {
-  override name = 'SkippedRecordsError'
-}
-
-/** Thrown with `failOnWarnings` by a wait, a reset or the end of a test, after it has completed. */
-export class TestWarningsError extends Error {
-  override name = 'TestWarningsError'
-
-  /** @param warnings the lines of the message */
-  constructor(readonly warnings: readonly string[]) {
-    super(warnings.join('\n'))
-  }
-}
-
 /** Options that every `waitFor` method accepts. */
 export interface WaitOptions {
   /** Timeout in ms of system time (default: 10000). */

@@ -1,6 +1,7 @@
 import { parseAddress } from '../../env/net/address-text.js'
 import { withoutPlacement } from '../options/placement.js'
-import type { BrokerOptions, RunningBrokers } from './running-broker.js'
+import type { BrokerOptions } from '../options/start-options.js'
+import type { RunningBrokers } from './running-broker.js'
 
 /** Maximum number of isolated brokers that run at the same time. */
 export const MAX_ISOLATED_BROKERS = 256

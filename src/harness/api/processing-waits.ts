@@ -6,18 +6,19 @@ import type { DeliveryWatch } from '../../observe/delivery-watch.js'
 import { groupIds } from '../../observe/inspect/groups.js'
 import { OPEN_STATES, transactionViews } from '../../observe/inspect/transactions.js'
 import type { LocalBrokers } from '../../observe/local-broker.js'
-import type { RemovedMembers } from '../instruments/removed-members.js'
-import type { UsageChecks } from '../instruments/usage-checks.js'
+import { SkippedRecordsError } from '../checks/errors.js'
+import { listLast } from '../checks/summaries.js'
+import type { UsageChecks } from '../checks/usage-checks.js'
+import type { RemovedMembers } from '../nodes/removed-members.js'
 import type { PartitionEnds, TestRecords } from '../snapshot/test-records.js'
 import {
   type CheckResult,
   type ConditionWaiter,
   formatOffset,
-  listLast,
   pending,
   subscriptionsOf,
 } from './condition-waiter.js'
-import { type IdleOptions, type ProcessedOptions, SkippedRecordsError } from './expectations.js'
+import type { IdleOptions, ProcessedOptions } from './expectations.js'
 import { describeSkipped, type SkippedRecords } from './skipped-records.js'
 import type { TestGroup } from './test-groups.js'
 import type { TestTopic } from './test-topic.js'

@@ -10,12 +10,12 @@ import type {
   TopicView,
   TransactionView,
 } from '../../admin/views.js'
-import type { Logger } from '../../env/logger.js'
 import type { Journal, JournalEntry } from '../../observe/journal-entry.js'
 import type { RecordSeed } from '../../record-io/values/record-seed.js'
 import type { Faults } from '../faults/faults.js'
+import type { BrokerClock } from '../nodes/logical-clock.js'
 import type { ProfileName } from '../options/profiles.js'
-import type { Acls, SecurityOptions, Users } from '../security/security-options.js'
+import type { Acls, Users } from '../options/security-options.js'
 import type { GroupSeed, Seed } from '../seed/seed.js'
 import type { BrokerSnapshot } from '../snapshot/snapshot.js'
 import type { ClientOptions } from './client-options.js'
@@ -27,99 +27,6 @@ import type {
   ProcessedOptions,
   WaitOptions,
 } from './expectations.js'
-
-/** A duration: milliseconds, or a number with a unit, such as `'200ms'`, `'45s'`, `'1.5h'` or `'7d'`. */
-export type Duration = number | `${number}${'ms' | 's' | 'm' | 'h' | 'd'}`
-
-/** The clock that drives sessions, transactions, retention and segment rolling. */
-export interface BrokerClock {
-  /** Whether the broker was started with `clock: 'virtual'`. */
-  readonly isVirtual: boolean
-  /** Returns the time in ms since the Unix epoch. */
-  now(): number
-  /**
-   * Advances a virtual clock and runs the timers that become due, in order. Resolves when they have finished.
-   * Long polls, sockets and clients keep using system time.
-   * @throws TypeError if the clock is not virtual or the duration is invalid
-   */
-  advance(duration: Duration): Promise<void>
-}
-
-/** Size limits of the request journal. Without them, it also retains about 5000 older entries that are not routine. */
-export interface JournalOptions {
-  /** Maximum number of entries (default: 10000). 0 keeps none. */
-  readonly maxEntries?: number
-  /** Maximum total wire size of the entries, in bytes (default: 64 MiB). */
-  readonly maxBytes?: number
-}
-
-/** Options of {@link startBroker}. All are optional. */
-export interface BrokerOptions extends SecurityOptions {
-  /**
-   * The path of a project file, such as `samsa.config.yaml`. Its ports and its directory are not used. Other
-   * options override its keys, except that {@link config} and {@link seed} are added to its own.
-   */
-  readonly project?: string
-  /**
-   * The defaults that {@link config} overrides. `test` (the default) removes delays that matter only in
-   * production; `kafka` is Apache Kafka's single-node configuration; `strict` is `test` with Kafka's
-   * transient errors, such as for a topic that is still being created; `fast` is `test` with short idle
-   * fetches and heartbeat intervals, and its joins do not wait for disconnected members; `ci` is both
-   * `fast` and `strict`. The variable `SAMSA_PROFILE` changes the default.
-   */
-  readonly profile?: ProfileName
-  /** Port for clients (default: a free port). */
-  readonly port?: number
-  /** With `virtual`, the logical clock moves only when it is advanced (default: `system`). */
-  readonly clock?: 'system' | 'virtual'
-  /**
-   * The Apache Kafka release whose API versions the broker offers, such as `3.7` (default: `4.4`). A release before
-   * 4.0 also selects config defaults and limits, and the feature levels of a new directory.
-   */
-  readonly asVersion?: string
-  /**
-   * Throws a `TestWarningsError` instead of warning about skipped records, input that no group reads, and work that
-   * outlasts its test (default: false).
-   */
-  readonly failOnWarnings?: boolean
-  /** Size limits of the request journal. */
-  readonly journal?: JournalOptions
-  /** Data directory, which a later broker can reopen. Without one, data is stored in memory. */
-  readonly directory?: string
-  /** Size in bytes at which a broker without a `directory` rejects produce requests (default: 1 GiB). */
-  readonly memoryBytes?: number
-  /**
-   * Initial data: a seed, the path of a YAML, JSON, JSONL or CSV file, or a list of these. In an existing
-   * {@link directory}, topics that have had records get no more, and groups keep their offsets.
-   */
-  readonly seed?: Seed | string | readonly (Seed | string)[]
-  /** Kafka broker settings, such as `{ 'num.partitions': '3' }`. They override the profile. */
-  readonly config?: Readonly<Record<string, string>>
-  /**
-   * Enables the HTTP control API on this loopback port; 0 selects a free port (default: disabled). See {@link
-   * RunningBroker.controlUrl}.
-   */
-  readonly controlPort?: number
-  /**
-   * Token that the control API requires, as `Authorization: Bearer TOKEN`. Without one, every local user
-   * can use the API, which bypasses `users` and `acls`. Requires {@link controlPort}.
-   */
-  readonly controlToken?: string | undefined
-  /**
-   * Loopback port of the web console (default: a free port); false disables it. With a {@link controlPort},
-   * the console uses that port. See {@link RunningBroker.consoleUrl}.
-   */
-  readonly consolePort?: number | false
-  /**
-   * Enables a schema registry on a free loopback port, or on the given one (default: disabled). See {@link
-   * RunningBrokers.schemaRegistry}.
-   */
-  readonly schemaRegistry?: boolean | { readonly port?: number }
-  /** A pino or winston logger, or `console`. Without one, only configuration and seed warnings are printed. */
-  readonly logger?: Logger
-  /** Called when all of the broker's disks have failed. The broker should then be closed. */
-  readonly onFailure?: (error: Error) => void
-}
 
 /** Options of `createTopic`. Omitted options use the broker's defaults. */
 export interface TopicOptions {

@@ -1,7 +1,7 @@
 import type { RequestJournal } from '../../observe/journal.js'
 import type { Journal, JournalEntry, JournalFilter } from '../../observe/journal-entry.js'
-import type { UsageChecks } from '../instruments/usage-checks.js'
-import { IncompleteResultError } from './incomplete-result-error.js'
+import { IncompleteResultError } from '../checks/incomplete-result-error.js'
+import type { UsageChecks } from '../checks/usage-checks.js'
 
 /** The journal of the test API, which reports misspelt filters and evicted entries. */
 export class TestJournal implements Journal {

@@ -4,7 +4,7 @@ import { TopicReads } from '../../observe/diagnosis/topic-reads.js'
 import type { ShareDeliveries } from '../../observe/inspect/share-deliveries.js'
 import type { LocalBrokers } from '../../observe/local-broker.js'
 import { describeFault } from '../faults/active-fault.js'
-import type { Instruments } from '../instruments/instruments.js'
+import type { Instruments } from '../nodes/instruments.js'
 import type { TestWarnings } from './test-warnings.js'
 
 /** Selects the requests and faults of the current test for its report. */

@@ -8,10 +8,10 @@ import type { LocalBrokers } from '../../observe/local-broker.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import { checkRecord, objectAt, type RecordSeed } from '../../record-io/values/record-seed.js'
 import type { LazyRegistry } from '../../schema-registry/lazy-registry.js'
-import { RECORD_QUERY, type UsageChecks } from '../instruments/usage-checks.js'
+import { IncompleteResultError } from '../checks/incomplete-result-error.js'
+import { RECORD_QUERY, type UsageChecks } from '../checks/usage-checks.js'
 import { SeedLoader } from '../seed/seed-loader.js'
 import { SCHEMAS_TOPIC } from '../snapshot/shift-offsets.js'
-import { IncompleteResultError } from './incomplete-result-error.js'
 import type { TestedTopic, TopicSchemas } from './running-broker.js'
 
 /** Limit on the records of a query without `max`, so that they fit in the heap. */

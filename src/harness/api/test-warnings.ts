@@ -13,10 +13,10 @@ import { partitionName } from '../../protocol/topic-partition.js'
 import { isBrokerClientId } from '../../traffic/capture/inter-broker.js'
 import { listed } from '../../util/format.js'
 import { groupBy } from '../../util/group-by.js'
-import type { Instruments } from '../instruments/instruments.js'
+import { TestWarningsError } from '../checks/errors.js'
+import type { Instruments } from '../nodes/instruments.js'
 import type { PartitionEnd, TestRecords } from '../snapshot/test-records.js'
 import { subscriptionsOf } from './condition-waiter.js'
-import { TestWarningsError } from './expectations.js'
 import type { TestGroup } from './test-groups.js'
 
 /** Time in ms that a group has for the commit that follows its last output. */

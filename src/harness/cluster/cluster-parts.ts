@@ -14,18 +14,19 @@ import { type LocalBroker, NotRunningError } from '../../observe/local-broker.js
 import { META_PROPERTIES_FILE } from '../../storage/file-names.js'
 import { FaultyDisk } from '../faults/faulty-disk.js'
 import { releaseSettings } from '../faults/release-versions.js'
-import { Instruments } from '../instruments/instruments.js'
-import type { Instrumented } from '../instruments/server-faults.js'
 import { brokerClocks, type MovableClocks } from '../nodes/broker-clock.js'
 import { BrokerNode } from '../nodes/broker-node.js'
+import { Instruments } from '../nodes/instruments.js'
+import type { BrokerSecurity } from '../nodes/security/broker-security.js'
+import type { Instrumented } from '../nodes/server-faults.js'
+import type { ClusterOptions } from '../options/start-options.js'
+import { DEFAULT_BROKERS } from '../options/start-options.js'
 import { loggerOf } from '../options/user-logger.js'
-import type { BrokerSecurity } from '../security/broker-security.js'
 import { checkClusterDirectory } from './cluster-directory.js'
 import { ClusterNetwork } from './cluster-network.js'
 import {
   ClusterSettings,
   CONTROLLER_LISTENER,
-  DEFAULT_BROKERS,
   type ExtraListener,
   FIRST_CONTROLLER,
   INTER_BROKER_LISTENER,
@@ -34,7 +35,6 @@ import {
 } from './cluster-settings.js'
 import { ClusterView } from './cluster-view.js'
 import { ControllerNode } from './controller-node.js'
-import type { ClusterOptions } from './running-cluster.js'
 
 const CONTROLLERS = 1
 /** The shortest failure timeout must span the event-loop iterations of several round trips. */

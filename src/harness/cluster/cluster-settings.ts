@@ -1,9 +1,8 @@
+import { configTexts } from '../../admin/config-texts.js'
 import type { Logger } from '../../env/logger.js'
-import { configTexts } from '../options/config-texts.js'
+import type { BrokerSecurity } from '../nodes/security/broker-security.js'
 import { type ProfileName, profileProperties } from '../options/profiles.js'
-import type { BrokerSecurity } from '../security/broker-security.js'
 
-export const DEFAULT_BROKERS = 3
 /** Node id of the first controller. Broker ids start at 0. */
 export const FIRST_CONTROLLER = 3000
 const INTER_BROKER_PORT = 9094

@@ -5,7 +5,8 @@ import { systemHttp } from '../../env/net/node-http.js'
 import { systemRandom } from '../../env/random.js'
 import type { BrokerConfig } from '../../metadata/config/broker-config.js'
 import { requiresAuthentication } from '../../metadata/config/listener-config.js'
-import { API_HEADER, API_VERSION, CONSOLE_PATH, CONTROL_TOKEN_VARIABLE } from './endpoint.js'
+import { CONTROL_TOKEN_VARIABLE } from '../options/control-token.js'
+import { API_HEADER, API_VERSION, CONSOLE_PATH } from './endpoint.js'
 
 /** A fixed port, because containers must declare the ports that they expose. */
 const CONTAINER_PORT = 9080

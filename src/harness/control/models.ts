@@ -1,13 +1,10 @@
-import type { GroupState, PartitionView, RecordView, ShareRecordView } from '../../admin/views.js'
-import { base64IfBinary } from '../../http/json.js'
+import type { ShareRecordView } from '../../admin/views.js'
 import {
   anyObject,
-  anything,
   either,
   flag,
   integer,
   list,
-  mapOf,
   nullable,
   number,
   type Of,
@@ -16,15 +13,18 @@ import {
   type Schema,
   text,
 } from '../../http/schema.js'
-import { OPTION_VALUES, ROW_OPTIONS } from '../../record-io/read/row-options.js'
-import { COMPATIBILITY_LEVELS } from '../../schema-registry/model.js'
+import {
+  newRecordFields,
+  optionalRecordFields,
+  RecordModel,
+  recordFields,
+  recordModel,
+} from '../../operations/models.js'
 import { faultKinds } from '../faults/check-spec.js'
 import type { FaultSpec } from '../faults/fault-spec.js'
 import { PROFILE_NAMES } from '../options/profiles.js'
 
 /** JSON schemas of the control API's requests and responses. */
-
-const MAX_INT32 = 2 ** 31 - 1
 
 export const Health = object(
   {
@@ -41,117 +41,8 @@ export const Health = object(
   },
 )
 
-const partitionOffset = nullable(integer('Null if the partition is unavailable.'))
-const Partition = object(
-  {
-    partition: integer(),
-    leader: integer('Node id of the leader; -1 if there is none.'),
-    leaderEpoch: integer(),
-    replicas: list(integer('Node id of a replica.')),
-    isr: list(integer('Node id of an in-sync replica.')),
-    isAvailable: flag('False if no leader can report the offsets.'),
-    logStartOffset: partitionOffset,
-    highWatermark: partitionOffset,
-    lastStableOffset: partitionOffset,
-    logEndOffset: partitionOffset,
-  },
-  {
-    isLocalReplica: flag(
-      "Present if the leader is in another process. The offsets are then the local follower's, and can be stale.",
-    ),
-  },
-)
-const usesLocalReplicas = flag(
-  "Present if the result is based on a local follower's offsets, which can be stale.",
-)
-
-export function partitionModel(view: PartitionView): Of<typeof Partition> {
-  if (view.isAvailable) return view
-  return {
-    ...view,
-    logStartOffset: null,
-    highWatermark: null,
-    lastStableOffset: null,
-    logEndOffset: null,
-  }
-}
-
-export const TopicName = object(
-  {
-    name: text(),
-    partitionCount: integer(),
-    messageCount: integer(
-      'The high watermark minus the log start offset, summed over the available partitions.',
-    ),
-  },
-  {
-    unavailablePartitions: integer('Number of partitions that are not counted, if there are any.'),
-    usesLocalReplicas,
-  },
-)
-
-export function topicSummary(
-  name: string,
-  partitions: readonly PartitionView[],
-): Of<typeof TopicName> {
-  const available = partitions.filter(({ isAvailable }) => isAvailable)
-  const unavailablePartitions = partitions.length - available.length
-  return {
-    name,
-    partitionCount: partitions.length,
-    messageCount: available.reduce(
-      (sum, each) => sum + each.highWatermark - each.logStartOffset,
-      0,
-    ),
-    ...(unavailablePartitions > 0 && { unavailablePartitions }),
-    ...(available.some((each) => each.isLocalReplica) && { usesLocalReplicas: true }),
-  }
-}
-
-export const Topics = object({ topics: list(TopicName) })
-
-export const Topic = object({
-  name: text(),
-  configs: anyObject('Topic-level config overrides, by name.'),
-  partitions: list(Partition),
-})
-
-const NewConfigs = mapOf(either(text(), either(number(), flag())), 'Kafka configs, by name.')
-const newPartitions = integer('Number of partitions (default: num.partitions).', 1, MAX_INT32)
-export const NewTopic = object({ name: text() }, { partitions: newPartitions, configs: NewConfigs })
-
-const Header = object(
-  { name: text(), value: nullable(text('Decoded as UTF-8.')) },
-  { valueBase64: text('The value in Base64, if it is not valid UTF-8.') },
-)
-
-const recordFields = {
-  topic: text(),
-  partition: integer(),
-  offset: integer(),
-  timestampMs: integer('Milliseconds since the Unix epoch.'),
-  timestampType: oneOf(['CreateTime', 'LogAppendTime']),
-  key: nullable(text('Decoded as UTF-8.')),
-  value: nullable(text('Decoded as UTF-8; null for a tombstone.')),
-  headers: list(Header),
-  producerId: integer('-1 if there is none.'),
-  producerEpoch: integer(),
-  isTransactional: flag(),
-}
-const optionalRecordFields = {
-  keyBase64: text('The key in Base64, if it is not valid UTF-8.'),
-  valueBase64: text('The value in Base64, if it is not valid UTF-8.'),
-  decodedKey: anything('Like decodedValue, for the key.'),
-  decodedValue: anything(
-    'With decode, the value as decoded with its schema. A number that a double would round is a string.',
-  ),
-}
 export const decode = flag('Decode keys and values with their registered schemas (default: false).')
 
-/** A key or value that is not valid UTF-8 is also given in Base64. */
-export const RecordModel = object(recordFields, optionalRecordFields)
-export type RecordModel = Of<typeof RecordModel>
-export const Records = object({ records: list(RecordModel) })
 export const RecordPage = object(
   { records: list(RecordModel) },
   {
@@ -190,35 +81,7 @@ export const shareRecordQuery = {
 }
 export const Expired = object({ expired: integer('Number of records.') })
 
-const RecordValue = anything(
-  'A string, null, or {"base64": …} for bytes. Any other value is sent as JSON.',
-)
-const newRecordFields = {
-  partition: integer("Default: chosen by the key's hash, as in the Java client.", 0, MAX_INT32),
-  key: RecordValue,
-  value: RecordValue,
-  headers: either(
-    anyObject(),
-    list(object({ name: text(), value: RecordValue })),
-    'Values by name, or a list if a name repeats.',
-  ),
-  timestamp: either(
-    integer(),
-    text(),
-    'Milliseconds since the Unix epoch, or an ISO 8601 date (default: now).',
-  ),
-}
 export const NewRecord = object({}, newRecordFields)
-const SeededRecord = object(
-  {},
-  {
-    ...newRecordFields,
-    transaction: oneOf(
-      ['committed', 'aborted', 'open'],
-      'The state of the transaction that the record is part of.',
-    ),
-  },
-)
 const SchemaSelector = nullable(
   either(
     text(),
@@ -230,142 +93,8 @@ export const NewRecords = object(
   { records: list(NewRecord) },
   { keySchema: SchemaSelector, valueSchema: SchemaSelector },
 )
-export const Produced = object({ produced: integer('Number of records.') })
-
-const Assignment = object({ topic: text(), partitions: list(integer()) })
-const GROUP_STATES = [
-  'Empty',
-  'PreparingRebalance',
-  'CompletingRebalance',
-  'Assigning',
-  'Reconciling',
-  'Stable',
-  'Dead',
-  'NotReady',
-] as const satisfies readonly GroupState[]
-export const GroupStateModel = oneOf(GROUP_STATES)
-
-const Tasks = object({ active: list(text()), standby: list(text()), warmup: list(text()) })
-
-export const Group = object({
-  groupId: text(),
-  state: GroupStateModel,
-  type: oneOf(['classic', 'consumer', 'share', 'streams', 'unknown']),
-  members: list(
-    object(
-      {
-        memberId: text(),
-        instanceId: nullable(text()),
-        clientId: text(),
-        clientHost: text(),
-        subscription: list(text()),
-        assignment: list(Assignment),
-      },
-      { tasks: Tasks },
-    ),
-  ),
-})
-export const Groups = object({ groups: list(Group) })
-
-const LAG = 'The high watermark minus the offset, or 0 if no readable records remain.'
-const placeFields = { topic: text(), partition: integer() }
-const commitFields = { ...placeFields, offset: integer(), metadata: nullable(text()) }
-const lagIfKnown = nullable(integer(`${LAG} Null if it is unknown, as without a leader.`))
-
-export const CommittedOffset = object({ ...commitFields, lag: integer(LAG) })
-export const CommittedOffsets = object(
-  {
-    offsets: list(object({ ...commitFields, lag: lagIfKnown })),
-    uncommitted: list(
-      object({ ...placeFields, lag: lagIfKnown }),
-      'The assigned partitions without a committed offset.',
-    ),
-    lag: nullable(
-      integer(
-        'Total lag of the group, including partitions without a committed offset. Null if the lag of a partition is unknown.',
-      ),
-    ),
-  },
-  { usesLocalReplicas },
-)
-const OffsetsByTopic = mapOf(
-  either(integer(undefined, 0), mapOf(integer(undefined, 0))),
-  'Offsets by topic, then by partition. A single number applies to all partitions.',
-)
-export const NewOffsets = object({ offsets: OffsetsByTopic })
-
-const SchemaSeedModel = object(
-  {
-    schema: anything(
-      'The schema, as a string or a JSON object, or the path of an .avsc, .json or .proto file.',
-    ),
-  },
-  {
-    schemaType: oneOf(['AVRO', 'JSON', 'PROTOBUF'], 'Default: that of the file, or else AVRO.'),
-    references: list(object({ name: text(), subject: text(), version: integer() })),
-  },
-)
 
 export const SeedUpload = object({ id: text() })
-
-const ROW_OPTION = 'An option of samsa import for reading the file.'
-const dataFileFields = {
-  file: text('A data file to load instead of records, relative to the file that names it.'),
-  ...Object.fromEntries(
-    ROW_OPTIONS.map((name) => {
-      const values = OPTION_VALUES[name]
-      return [name, values === undefined ? text(ROW_OPTION) : oneOf(values, ROW_OPTION)]
-    }),
-  ),
-  columns: either(text(), list(text()), ROW_OPTION),
-}
-
-/** The structure of a JSON or YAML seed. The seed parser validates it. */
-export const SeedModel = object(
-  {},
-  {
-    topics: mapOf(
-      nullable(
-        object(
-          {},
-          {
-            partitions: newPartitions,
-            configs: NewConfigs,
-            records: list(SeededRecord),
-            keySchema: text('The subject whose latest schema serializes the keys.'),
-            valueSchema: text('The subject whose latest schema serializes the values.'),
-            ...dataFileFields,
-          },
-        ),
-      ),
-      'Topics by name.',
-    ),
-    groups: mapOf(NewOffsets, 'Groups by id.'),
-    shareGroups: mapOf(
-      object({}, { configs: NewConfigs, offsets: OffsetsByTopic }),
-      'Groups by id.',
-    ),
-    schemas: mapOf(
-      object({}, { compatibility: oneOf(COMPATIBILITY_LEVELS), versions: list(SchemaSeedModel) }),
-      'Schema registry subjects by name.',
-    ),
-  },
-)
-
-export const Transactions = object({
-  transactions: list(
-    object({
-      transactionalId: text(),
-      state: text(),
-      producerId: integer(),
-      producerEpoch: integer(),
-      timeoutMs: integer(),
-      startedMs: integer('Milliseconds since the Unix epoch; -1 if no transaction is open.'),
-      partitions: list(Assignment),
-    }),
-  ),
-})
-export const Fencing = object({ producerId: integer(), producerEpoch: integer() })
 
 export const Entry = object({
   number: integer('Sequence number of the request, starting at 1.'),
@@ -496,8 +225,6 @@ export const AdvertisedListeners = object({
   address: nullable(text('host:port, or null to restore the default.')),
 })
 
-export const Done = object({ done: flag() })
-
 export const Seeded = object(
   { done: flag() },
   { warnings: list(text(), 'For example, that records are already past the retention time.') },
@@ -523,22 +250,8 @@ export const ResetResult = object(
   warningFields,
 )
 
-/** Default limit on the records returned per partition. */
-export const DEFAULT_MAX_RECORDS = 1000
 /** Maximum number of records per partition in one response. */
 export const MAX_RECORDS = 10_000
-
-/** Converts a record to its JSON form. */
-export function recordModel(record: RecordView): RecordModel {
-  const { keyBytes, valueBytes, ...rest } = record
-  const keyBase64 = base64IfBinary(record.key, keyBytes)
-  const valueBase64 = base64IfBinary(record.value, valueBytes)
-  return {
-    ...rest,
-    ...(keyBase64 === undefined ? {} : { keyBase64 }),
-    ...(valueBase64 === undefined ? {} : { valueBase64 }),
-  }
-}
 
 export function shareRecordModel(record: ShareRecordView): ShareRecordModel {
   const { state, deliveryCount, memberId, lockedUntilMs } = record

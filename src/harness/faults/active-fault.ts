@@ -1,7 +1,7 @@
 import { type Random, seededRandom } from '../../env/random.js'
 import type { Clock } from '../../env/time/clock.js'
 import type { Peer } from '../../network/handler.js'
-import { WaitTimeoutError } from '../api/expectations.js'
+import { WaitTimeoutError } from '../checks/errors.js'
 import { checkFaultSpec } from './check-spec.js'
 import type { FaultSpec, FaultTriggers } from './fault-spec.js'
 import type { Fault } from './faults.js'

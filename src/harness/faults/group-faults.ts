@@ -5,8 +5,8 @@ import type { LocalBrokers } from '../../observe/local-broker.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import { nameMatcher } from '../../protocol/name-matcher.js'
 import { isRegExp } from '../../util/realms.js'
-import type { RequestGate } from '../instruments/request-gate.js'
 import type { EvictedMembers, RedeliveredRecords } from './faults.js'
+import type { RequestGate } from './request-gate.js'
 
 /** One-time disturbances of a group. `Faults` documents the methods. */
 export class GroupFaults {

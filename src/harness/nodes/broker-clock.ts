@@ -1,7 +1,7 @@
 import type { Disk } from '../../env/disk/disk.js'
 import { type Clock, type Clocks, systemClock, systemClocks } from '../../env/time/clock.js'
 import { VirtualClock } from '../../env/time/virtual-clock.js'
-import type { BrokerClock, Duration } from '../api/running-broker.js'
+import type { BrokerClock, Duration } from './logical-clock.js'
 
 const UNITS_MS: Readonly<Record<string, number>> = {
   ms: 1,

@@ -20,11 +20,11 @@ import { LazyValidator } from '../../schema-registry/validation/lazy-validator.j
 import { THIS_NODE } from '../../security/authorizer.js'
 import type { TruncationListener } from '../../storage/log/log.js'
 import type { FaultyDisk } from '../faults/faulty-disk.js'
-import type { BrokerSecurity } from '../security/broker-security.js'
-import { protectUndoFiles } from '../snapshot/undo-files.js'
 import { AdvertisedAddress } from './advertised-address.js'
 import type { MovableClocks } from './broker-clock.js'
+import type { BrokerSecurity } from './security/broker-security.js'
 import { StartupGate } from './startup-gate.js'
+import { protectUndoFiles } from './undo-files.js'
 
 /** The listener binds both loopback addresses for this name. */
 const LOCALHOST = 'localhost'

@@ -1,3 +1,4 @@
+import { configTexts } from '../../admin/config-texts.js'
 import { absolutePath } from '../../env/disk/absolute-path.js'
 import type { Disk } from '../../env/disk/disk.js'
 import { MemoryStore } from '../../env/disk/memory-disk.js'
@@ -14,19 +15,18 @@ import {
   nodeProperties,
 } from '../../node/node-properties.js'
 import type { LocalBroker } from '../../observe/local-broker.js'
-import type { BrokerOptions } from '../api/running-broker.js'
 import type { FaultSpec } from '../faults/fault-spec.js'
 import { FaultyDisk } from '../faults/faulty-disk.js'
 import { releaseSettings } from '../faults/release-versions.js'
-import { Instruments } from '../instruments/instruments.js'
-import type { Instrumented } from '../instruments/server-faults.js'
-import { configTexts } from '../options/config-texts.js'
 import { profileProperties } from '../options/profiles.js'
+import type { BrokerOptions } from '../options/start-options.js'
 import { loggerOf } from '../options/user-logger.js'
-import { BrokerSecurity } from '../security/broker-security.js'
 import type { LoadedSeed } from '../seed/loaded-seed.js'
 import { brokerClocks } from './broker-clock.js'
 import { BrokerNode } from './broker-node.js'
+import { Instruments } from './instruments.js'
+import { BrokerSecurity } from './security/broker-security.js'
+import type { Instrumented } from './server-faults.js'
 
 const LOCALHOST = 'localhost'
 

@@ -1,9 +1,9 @@
 import { MAX_PORT } from '../../env/net/address-text.js'
-import type { BrokerOptions } from '../api/running-broker.js'
-import { DEFAULT_BROKERS } from '../cluster/cluster-settings.js'
-import type { ClusterOptions, Isolation, LinkOptions } from '../cluster/running-cluster.js'
-import { checkControlToken } from '../control/endpoint.js'
-import { checkSecurity } from '../security/security-options.js'
+import { checkControlToken } from './control-token.js'
+import type { Isolation, LinkOptions } from './link-options.js'
+import { checkSecurity } from './security-options.js'
+import type { BrokerOptions, ClusterOptions } from './start-options.js'
+import { DEFAULT_BROKERS } from './start-options.js'
 
 type Names<T> = Readonly<Record<keyof T, true>>
 

@@ -1,6 +1,7 @@
 // Finds the mistakes that the schema cannot express, and that a broker would report only after it has
 // formatted its directory. Each message starts with the path of the key.
 
+import { configTexts } from '../../admin/config-texts.js'
 import {
   authorizerConfigs,
   brokerConfigs,
@@ -17,9 +18,8 @@ import { requireTopicName } from '../../metadata/topic-name.js'
 import type { SchemaSource } from '../../schema-registry/format.js'
 import type { SchemaContent } from '../../schema-registry/model.js'
 import { releaseSettings } from '../faults/release-versions.js'
+import { bindingsOf } from '../options/acl-rule.js'
 import { checkClusterOptions } from '../options/check-options.js'
-import { configTexts } from '../options/config-texts.js'
-import { bindingsOf } from '../security/acl-rule.js'
 import { LATEST_VERSION, type SubjectSeeds, schemaContent } from '../seed/schema-seed.js'
 import type { Seed } from '../seed/seed.js'
 import type { ProjectOptions } from './project.js'

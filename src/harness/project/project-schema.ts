@@ -12,10 +12,10 @@ import {
   oneOf,
   text,
 } from '../../http/schema.js'
-import { SeedModel } from '../control/models.js'
+import { type AclBinding, type AclRule, OPERATIONS } from '../options/acl-rule.js'
 import { PROFILE_NAMES } from '../options/profiles.js'
-import { type AclBinding, type AclRule, OPERATIONS } from '../security/acl-rule.js'
-import { CLIENT_CERTIFICATES } from '../security/security-options.js'
+import { CLIENT_CERTIFICATES } from '../options/security-options.js'
+import { SeedModel } from '../seed/seed-model.js'
 import type { ProjectOptions } from './project.js'
 
 const MAX_NODES = 99

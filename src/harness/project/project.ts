@@ -1,5 +1,5 @@
-import type { ClusterOptions } from '../cluster/running-cluster.js'
 import { withoutPlacement } from '../options/placement.js'
+import type { ClusterOptions } from '../options/start-options.js'
 import type { LoadedSeed } from '../seed/loaded-seed.js'
 
 /** The start options that are plain data. */

@@ -1,4 +1,6 @@
 import type { Admin } from '../../admin/admin.js'
+import { configTexts } from '../../admin/config-texts.js'
+import { commitsOf } from '../../admin/offsets-by-topic.js'
 import type { OffsetToCommit } from '../../admin/views.js'
 import { addressText } from '../../env/net/address-text.js'
 import { WorkBudget } from '../../env/time/scheduler.js'
@@ -12,18 +14,10 @@ import { prepareRecord } from '../../record-io/write/produce-records.js'
 import { type ImportTopic, RecordImport } from '../../record-io/write/record-import.js'
 import type { TopicConfigs } from '../../record-io/write/record-summary.js'
 import type { SchemaRegistry } from '../../schema-registry/registry.js'
-import { configTexts } from '../options/config-texts.js'
 import { AppliedSubjects } from './applied-subjects.js'
 import type { LoadedSeed } from './loaded-seed.js'
 import { keepPartitionCounts } from './partition-changes.js'
-import {
-  commitsOf,
-  type GroupSeed,
-  type Seed,
-  type ShareGroupSeed,
-  type TopicRecordSeed,
-  type TopicSeed,
-} from './seed.js'
+import type { GroupSeed, Seed, ShareGroupSeed, TopicRecordSeed, TopicSeed } from './seed.js'
 import type { SeedSerializer } from './seed-serializer.js'
 import { type RecordRun, runsOf, TransactionWriter } from './seed-transactions.js'
 import { shareGroupsWarning } from './share-groups-warning.js'
@@ -315,7 +309,7 @@ export class SeedLoader {
   #checkOffsets(seed: Seed, planned: ReadonlyMap<string, ImportTopic>): void {
     const { topicsByName } = this.options.running.services.metadata
     for (const [groupId, group] of Object.entries(seed.groups ?? {})) {
-      for (const { topic, partition } of commitsOf(group, () => [0])) {
+      for (const { topic, partition } of commitsOf(group.offsets, () => [0])) {
         const count = planned.get(topic)?.partitions ?? topicsByName.get(topic)?.partitions.size
         if (partition < (count ?? 0)) continue
         const code = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
@@ -358,7 +352,9 @@ export class SeedLoader {
 
   #commits(seed: GroupSeed): readonly OffsetToCommit[] {
     const { topicsByName } = this.options.running.services.metadata
-    return commitsOf(seed, (topic) => [...(topicsByName.get(topic)?.partitions.keys() ?? [0])])
+    return commitsOf(seed.offsets, (topic) => [
+      ...(topicsByName.get(topic)?.partitions.keys() ?? [0]),
+    ])
   }
 }
 

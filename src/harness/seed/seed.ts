@@ -1,4 +1,3 @@
-import type { OffsetToCommit } from '../../admin/views.js'
 import { checkRowOptions, ROW_OPTIONS, type RowOptions } from '../../record-io/read/row-options.js'
 import {
   checkRecord,
@@ -156,18 +155,4 @@ function checkOffsets(at: string, value: unknown): void {
       }
     }
   }
-}
-
-/** Expands a group's seed into one commit per partition. */
-export function commitsOf(
-  { offsets }: GroupSeed,
-  partitionsOf: (topic: string) => readonly number[],
-): readonly OffsetToCommit[] {
-  return Object.entries(offsets).flatMap(([topic, given]) => {
-    const each =
-      typeof given === 'number'
-        ? partitionsOf(topic).map((partition) => [partition, given] as const)
-        : Object.entries(given).map(([partition, offset]) => [Number(partition), offset] as const)
-    return each.map(([partition, offset]) => ({ topic, partition, offset: BigInt(offset) }))
-  })
 }

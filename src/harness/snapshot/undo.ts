@@ -2,8 +2,8 @@ import type { Disk } from '../../env/disk/disk.js'
 import { deserialize, serialize } from '../../env/process/heap.js'
 import type { LocalBrokers } from '../../observe/local-broker.js'
 import { completed } from '../../util/completed.js'
+import { NEXT_UNDO_FILE, TEMPORARY_UNDO_FILE, UNDO_FILE } from '../nodes/undo-files.js'
 import { type BrokerSnapshot, requireSnapshot } from './snapshot.js'
-import { NEXT_UNDO_FILE, TEMPORARY_UNDO_FILE, UNDO_FILE } from './undo-files.js'
 
 /** Limits on the saved records: an absolute size, and a fraction of the disk. */
 const MAX_UNDO_BYTES = 256 * 1024 * 1024

@@ -1,6 +1,6 @@
 import { Admin } from '../../admin/admin.js'
 import { reassign } from '../../admin/reassignments.js'
-import type { TestCluster } from '../../harness/cluster/test-cluster.js'
+import type { TestCluster } from '../../harness/test-cluster.js'
 import { ConfigResourceType } from '../../metadata/config/resource.js'
 import { TOPIC, type TopicState } from '../messages.js'
 

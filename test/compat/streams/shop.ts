@@ -3,7 +3,7 @@ import { parseAddress } from '../../../src/env/net/address-text.js'
 import { systemNetwork } from '../../../src/env/net/node-network.js'
 import { systemRandom } from '../../../src/env/random.js'
 import { systemClock } from '../../../src/env/time/clock.js'
-import { KafkaOperations } from '../../../src/harness/control/kafka-operations.js'
+import { KafkaOperations } from '../../../src/operations/kafka-operations.js'
 import type { Teardown } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
 

@@ -3,7 +3,7 @@
 import { Kafka, logLevel } from 'kafkajs'
 import t, { type Test } from 'tap'
 import type { ClientsOverview } from '../../../src/console/clients/clients.js'
-import type { TestParts } from '../../../src/harness/api/test-brokers.js'
+import type { TestParts } from '../../../src/harness/test-brokers.js'
 import { type RunningBroker, startBroker } from '../../../src/index.js'
 import { about, finding, groupSubject } from '../../../src/observe/diagnosis/finding.js'
 import { isOpen } from '../../../src/observe/diagnosis/history-view.js'

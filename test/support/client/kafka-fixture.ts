@@ -1,5 +1,4 @@
 import { LazyConnections } from '../../../src/cli/context/connections.js'
-import type { KafkaOperations } from '../../../src/harness/control/kafka-operations.js'
 import {
   type BrokerOptions,
   type ClusterOptions,
@@ -8,6 +7,7 @@ import {
   startBroker,
   startCluster,
 } from '../../../src/index.js'
+import type { KafkaOperations } from '../../../src/operations/kafka-operations.js'
 import type { Teardown } from '../teardown.js'
 import { until } from '../until.js'
 

@@ -1,6 +1,6 @@
 import { byName, ConfigSource, configSourceName, describeConfigs } from '../../../admin/configs.js'
-import type { KafkaOperations } from '../../../harness/control/kafka-operations.js'
 import { ConfigResourceType } from '../../../metadata/config/resource.js'
+import type { KafkaOperations } from '../../../operations/kafka-operations.js'
 import type { CommandContext, CommandForm, CommandOutput } from '../../context/command.js'
 import { parseKeyValue, UsageError } from '../../parsing/usage.js'
 import { cell, table } from '../../terminal/table.js'

@@ -1,8 +1,8 @@
 import { clampWarning, offsetsOf, type Position } from '../../../admin/position.js'
 import { unknownPartitionError } from '../../../client/cluster-client.js'
 import { partitionsIn, requireKnown } from '../../../client/metadata.js'
-import type { CommittedOffset, CommittedOffsets, Group } from '../../../harness/control/models.js'
 import type { Of } from '../../../http/schema.js'
+import type { CommittedOffset, CommittedOffsets, Group } from '../../../operations/models.js'
 import {
   byTopicPartition,
   groupByTopic,

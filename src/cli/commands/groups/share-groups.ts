@@ -1,6 +1,6 @@
 import type { Expired, ShareRecords } from '../../../harness/control/models.js'
-import { DEFAULT_MAX_RECORDS } from '../../../harness/control/models.js'
 import type { Of } from '../../../http/schema.js'
+import { DEFAULT_MAX_RECORDS } from '../../../operations/models.js'
 import type { CommandForm } from '../../context/command.js'
 import { path } from '../../context/control-client.js'
 import type { Options } from '../../parsing/parser.js'

@@ -1,7 +1,7 @@
 import { Admin } from '../../../admin/admin.js'
 import { fileChunks, namedPathType } from '../../../env/disk/host-files.js'
 import { systemClock } from '../../../env/time/clock.js'
-import type { KafkaOperations } from '../../../harness/control/kafka-operations.js'
+import type { KafkaOperations } from '../../../operations/kafka-operations.js'
 import { ErrorCode } from '../../../protocol/errors.js'
 import type { FileContent } from '../../../record-io/read/file-content.js'
 import { type FileOptions, recordFile } from '../../../record-io/read/record-file.js'

@@ -1,6 +1,6 @@
 import { dirname, extname, join } from 'node:path'
 import { namedPathType } from '../../../env/disk/host-files.js'
-import type { RecordModel } from '../../../harness/control/models.js'
+import type { RecordModel } from '../../../operations/models.js'
 import {
   type DecodedParts,
   partsOf,

@@ -1,4 +1,4 @@
-import type { RecordModel } from '../../../harness/control/models.js'
+import type { RecordModel } from '../../../operations/models.js'
 import { compileFormat } from '../../../record-io/display/format-string.js'
 import type { DecodedParts } from '../../../record-io/display/record-filter.js'
 import { isPlainValue } from '../../../schema-registry/decoding/framing.js'

@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer'
-import { KafkaOperations } from '../../../harness/control/kafka-operations.js'
-import type { Operations } from '../../../harness/control/operations.js'
+import { KafkaOperations } from '../../../operations/kafka-operations.js'
+import type { Operations } from '../../../operations/operations.js'
 import { ErrorCode } from '../../../protocol/errors.js'
 import {
   InvalidValueError,

@@ -5,15 +5,11 @@ import type { RecordQuery } from '../../../admin/views.js'
 import type { ClusterClient } from '../../../client/cluster-client.js'
 import { partitionsOf } from '../../../client/metadata.js'
 import { systemClock } from '../../../env/time/clock.js'
-import {
-  DEFAULT_MAX_RECORDS,
-  MAX_RECORDS,
-  type RecordModel,
-  recordModel,
-} from '../../../harness/control/models.js'
+import { MAX_RECORDS } from '../../../harness/control/models.js'
 import { partitionOffsets } from '../../../observe/inspect/offsets.js'
 import { readTopic } from '../../../observe/inspect/read-topic.js'
 import { readRecords, recordView, type Visit } from '../../../observe/inspect/records.js'
+import { DEFAULT_MAX_RECORDS, type RecordModel, recordModel } from '../../../operations/models.js'
 import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
 import { obstacleFinder } from '../../../record-io/display/filter-obstacle.js'
 import {

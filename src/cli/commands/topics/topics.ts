@@ -1,7 +1,7 @@
 import { byName, describeConfigs } from '../../../admin/configs.js'
-import type { Topic } from '../../../harness/control/models.js'
 import type { Of } from '../../../http/schema.js'
 import { ConfigResourceType } from '../../../metadata/config/resource.js'
+import type { Topic } from '../../../operations/models.js'
 import { counted } from '../../../util/format.js'
 import type { CommandContext, CommandForm, CommandOutput } from '../../context/command.js'
 import type { OptionSyntax } from '../../parsing/parser.js'

@@ -1,6 +1,9 @@
 import { writePrivateFile } from '../../../env/disk/host-files.js'
-import type { ClientAccess } from '../../../harness/security/client-access.js'
-import { javaSecurity, librdkafkaSecurity } from '../../../harness/security/client-settings.js'
+import type { ClientAccess } from '../../../harness/nodes/security/client-access.js'
+import {
+  javaSecurity,
+  librdkafkaSecurity,
+} from '../../../harness/nodes/security/client-settings.js'
 import { propertiesText } from '../../../protocol/java/properties.js'
 import type { LoginFiles } from '../../discovery/started.js'
 import {

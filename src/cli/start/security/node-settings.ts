@@ -1,5 +1,5 @@
 import type { Logger } from '../../../env/logger.js'
-import type { BrokerSecurity } from '../../../harness/security/broker-security.js'
+import type { BrokerSecurity } from '../../../harness/nodes/security/broker-security.js'
 import { BrokerConfig } from '../../../metadata/config/broker-config.js'
 import { requiresAuthentication } from '../../../metadata/config/listener-config.js'
 import { entriesOf, listenerName, type NodeConfiguration } from '../../../node/node-properties.js'

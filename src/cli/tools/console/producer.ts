@@ -3,7 +3,7 @@ import { partitionForKey } from '../../../client/partitioner.js'
 import { sendBatches } from '../../../client/produce.js'
 import { systemRandom } from '../../../env/random.js'
 import { systemClock } from '../../../env/time/clock.js'
-import type { KafkaOperations } from '../../../harness/control/kafka-operations.js'
+import type { KafkaOperations } from '../../../operations/kafka-operations.js'
 import { ErrorCode, errorText, KafkaError } from '../../../protocol/errors.js'
 import {
   buildBatch,

@@ -1,11 +1,12 @@
 import { HttpError, notFound, withBadRequestErrors } from '../../../http/http-error.js'
 import { type Route, route } from '../../../http/route.js'
 import { integer } from '../../../http/schema.js'
+import { Done } from '../../../operations/models.js'
 import type { Mutex } from '../../../util/mutex.js'
-import type { Duration } from '../../api/running-broker.js'
 import type { FaultKind } from '../../faults/fault-spec.js'
+import type { Duration } from '../../nodes/logical-clock.js'
 import type { ControlContext } from '../context.js'
-import { Advance, AdvertisedListeners, ClockModel, Done, Health } from '../models.js'
+import { Advance, AdvertisedListeners, ClockModel, Health } from '../models.js'
 
 /** Fault kinds that make the broker unavailable to all clients. */
 const OUTAGES: ReadonlySet<FaultKind> = new Set(['down', 'fenceBroker'])

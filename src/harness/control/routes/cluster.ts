@@ -1,10 +1,11 @@
 import { HttpError, notFound, withBadRequestErrors } from '../../../http/http-error.js'
 import { type Route, route } from '../../../http/route.js'
 import { integer, number, object, oneOf, text } from '../../../http/schema.js'
+import { Done } from '../../../operations/models.js'
 import type { Mutex } from '../../../util/mutex.js'
-import type { ClusterBroker, RunningCluster } from '../../cluster/running-cluster.js'
+import type { ClusterBroker, RunningCluster } from '../../api/running-cluster.js'
 import type { ControlContext } from '../context.js'
-import { BrokerModel, Brokers, Done } from '../models.js'
+import { BrokerModel, Brokers } from '../models.js'
 import { timeoutMs, withDisconnectSignal, withTimeoutResponse } from './waits.js'
 
 /** Broker operations, by the last path segment. */

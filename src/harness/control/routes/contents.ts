@@ -2,23 +2,17 @@ import { badRequest, HttpError, notFound, withBadRequestErrors } from '../../../
 import { type Route, route } from '../../../http/route.js'
 import { JSON_TYPE } from '../../../http/router.js'
 import { flag, type JsonSchema, text } from '../../../http/schema.js'
+import { Done } from '../../../operations/models.js'
 import { UPLOAD_LIMITS } from '../../../record-io/read/read-limits.js'
 import type { Mutex } from '../../../util/mutex.js'
+import type { RestoreResult } from '../../api/broker-content.js'
 import type { LoadedSeed } from '../../seed/loaded-seed.js'
 import { namesFiles, parseSeed, type SeedFormat } from '../../seed/seed-file.js'
-import type { RestoreResult } from '../../snapshot/broker-content.js'
+import { SeedModel } from '../../seed/seed-model.js'
 import type { BrokerSnapshot } from '../../snapshot/snapshot.js'
 import { UndoError } from '../../snapshot/undo.js'
 import type { ControlContext } from '../context.js'
-import {
-  Done,
-  ResetResult,
-  Seeded,
-  SeedModel,
-  SnapshotModel,
-  Snapshots,
-  warningsModel,
-} from '../models.js'
+import { ResetResult, Seeded, SnapshotModel, Snapshots, warningsModel } from '../models.js'
 import { seedUploadRoutes } from './seed-uploads.js'
 
 const MEDIA_TYPES: Readonly<Record<string, SeedFormat>> = {

@@ -1,18 +1,11 @@
 import { badRequest, notFound, withBadRequestErrors } from '../../../http/http-error.js'
 import { type Route, route } from '../../../http/route.js'
 import { integer, object, text } from '../../../http/schema.js'
+import { Done } from '../../../operations/models.js'
 import type { FaultSpec } from '../../faults/fault-spec.js'
 import type { Fault } from '../../faults/faults.js'
 import type { ControlContext } from '../context.js'
-import {
-  Done,
-  Evicted,
-  FaultModel,
-  FaultSpecModel,
-  Faults,
-  Rebalanced,
-  Redelivered,
-} from '../models.js'
+import { Evicted, FaultModel, FaultSpecModel, Faults, Rebalanced, Redelivered } from '../models.js'
 import { timeoutMs, withTimeoutResponse } from './waits.js'
 
 export const faultRoutes = (): readonly Route<ControlContext>[] => [

@@ -1,8 +1,6 @@
 import { withBadRequestErrors } from '../../../http/http-error.js'
 import { type Route, route } from '../../../http/route.js'
 import { text } from '../../../http/schema.js'
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import type { ControlContext } from '../context.js'
 import {
   CommittedOffsets,
   Done,
@@ -11,7 +9,9 @@ import {
   Groups,
   NewOffsets,
   Transactions,
-} from '../models.js'
+} from '../../../operations/models.js'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
+import type { ControlContext } from '../context.js'
 
 /** Routes for groups, committed offsets and transactions. */
 export const groupRoutes = (): readonly Route<ControlContext>[] => [

@@ -1,10 +1,10 @@
 import { notFound } from '../../../http/http-error.js'
 import { type Route, route } from '../../../http/route.js'
 import { integer, list, object, text } from '../../../http/schema.js'
+import { Done } from '../../../operations/models.js'
 import { MAX_ISOLATED_BROKERS } from '../../api/isolated-brokers.js'
 import type { RunningBrokers } from '../../api/running-broker.js'
 import type { ControlContext } from '../context.js'
-import { Done } from '../models.js'
 
 const IsolatedBroker = object(
   {

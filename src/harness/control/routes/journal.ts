@@ -5,10 +5,11 @@ import { either, flag, integer, matching, oneOf, text } from '../../../http/sche
 import { clientWarnings } from '../../../observe/diagnosis/client-warnings.js'
 import { HTTP_SELECTOR, type HttpSelector } from '../../../observe/http-selector.js'
 import type { JournalEntry, JournalError, JournalFilter } from '../../../observe/journal-entry.js'
+import { Done } from '../../../operations/models.js'
 import { ApiKey, type ApiName } from '../../../protocol/api-keys.js'
 import { ErrorCode, type ErrorName } from '../../../protocol/errors.js'
 import type { ControlContext } from '../context.js'
-import { Done, Entries, type Entry, Warnings } from '../models.js'
+import { Entries, type Entry, Warnings } from '../models.js'
 
 const MAX_ENTRIES = 10_000
 const DEFAULT_MAX_ENTRIES = 1000

@@ -1,12 +1,13 @@
 import { HttpError, notFound, withBadRequestErrors } from '../../../http/http-error.js'
 import { type Route, route } from '../../../http/route.js'
 import { object, text } from '../../../http/schema.js'
+import { Done } from '../../../operations/models.js'
 import { bytesOf } from '../../../record-io/values/seed-value.js'
 import type { Mutex } from '../../../util/mutex.js'
 import { readSeed } from '../../seed/seed-file.js'
 import { memoryStorage, type SeedStorage } from '../../seed/seed-storage.js'
 import type { ControlContext } from '../context.js'
-import { Done, Seeded, SeedUpload } from '../models.js'
+import { Seeded, SeedUpload } from '../models.js'
 
 /** Beyond these limits on all uploads together, the oldest are evicted: their clients may have exited. */
 const MAX_UPLOADS = 64

@@ -1,16 +1,9 @@
 import { withBadRequestErrors } from '../../../http/http-error.js'
 import { type Route, route } from '../../../http/route.js'
 import { integer, object, text } from '../../../http/schema.js'
+import { CommittedOffsets, DEFAULT_MAX_RECORDS, NewOffsets } from '../../../operations/models.js'
 import type { ControlContext } from '../context.js'
-import {
-  CommittedOffsets,
-  DEFAULT_MAX_RECORDS,
-  Expired,
-  NewOffsets,
-  ShareRecords,
-  shareRecordModel,
-  shareRecordQuery,
-} from '../models.js'
+import { Expired, ShareRecords, shareRecordModel, shareRecordQuery } from '../models.js'
 import { stringifyRecords } from '../records-json.js'
 
 /** Routes specific to share groups. The group routes also apply to them. */

@@ -1,29 +1,26 @@
+import { configTexts } from '../../../admin/config-texts.js'
 import type { RecordView, TopicView } from '../../../admin/views.js'
 import { withBadRequestErrors } from '../../../http/http-error.js'
 import { type Route, route } from '../../../http/route.js'
 import { integer, oneOf } from '../../../http/schema.js'
 import { ConfigResourceType } from '../../../metadata/config/resource.js'
 import { withHeapLimit } from '../../../observe/inspect/topic-records.js'
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import { parseWithRecords } from '../../../record-io/values/exact-records.js'
-import type { RecordSeed } from '../../../record-io/values/record-seed.js'
-import { configTexts } from '../../options/config-texts.js'
-import type { ControlContext } from '../context.js'
 import {
   DEFAULT_MAX_RECORDS,
   Done,
-  decode,
-  MAX_RECORDS,
-  NewRecords,
   NewTopic,
   Produced,
   partitionModel,
-  RecordPage,
   recordModel,
   Topic,
   Topics,
   topicSummary,
-} from '../models.js'
+} from '../../../operations/models.js'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
+import { parseWithRecords } from '../../../record-io/values/exact-records.js'
+import type { RecordSeed } from '../../../record-io/values/record-seed.js'
+import type { ControlContext } from '../context.js'
+import { decode, MAX_RECORDS, NewRecords, RecordPage } from '../models.js'
 import { stringifyRecords } from '../records-json.js'
 
 export const recordQuery = {

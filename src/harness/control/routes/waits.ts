@@ -3,17 +3,20 @@ import { type Call, type Route, route } from '../../../http/route.js'
 import { flag, integer, list, object, text } from '../../../http/schema.js'
 import { withHeapLimit } from '../../../observe/inspect/topic-records.js'
 import { entryMatcher } from '../../../observe/journal.js'
-import { type WaitOptions, WaitTimeoutError } from '../../api/expectations.js'
-import { MAX_SETTLE_MS } from '../../api/processing-waits.js'
-import type { ControlContext } from '../context.js'
 import {
   CommittedOffset,
-  DoneWithWarnings,
-  Entry,
   Group,
   GroupStateModel,
   Records,
   recordModel,
+} from '../../../operations/models.js'
+import type { WaitOptions } from '../../api/expectations.js'
+import { MAX_SETTLE_MS } from '../../api/processing-waits.js'
+import { WaitTimeoutError } from '../../checks/errors.js'
+import type { ControlContext } from '../context.js'
+import {
+  DoneWithWarnings,
+  Entry,
   ShareRecords,
   shareRecordModel,
   shareRecordQuery,

@@ -3,7 +3,7 @@ import { runCommand } from '../../../../src/cli/run.js'
 import { type DiagramState, leaderOf } from '../../../../src/console/diagram/model.js'
 import { loadConsole } from '../../../../src/console/load-console.js'
 import { MemoryDisk } from '../../../../src/env/disk/memory-disk.js'
-import { TestBroker } from '../../../../src/harness/api/test-broker.js'
+import { TestBroker } from '../../../../src/harness/test-broker.js'
 import { type GroupDetail, groupDetail } from '../../../../src/observe/diagnosis/group-detail.js'
 import {
   WriteShareGroupStateRequest,

@@ -1,7 +1,7 @@
 import t from 'tap'
 import { clientOptions } from '../../../../src/harness/api/client-options.js'
-import { BrokerSecurity } from '../../../../src/harness/security/broker-security.js'
-import type { SecurityOptions } from '../../../../src/harness/security/security-options.js'
+import { BrokerSecurity } from '../../../../src/harness/nodes/security/broker-security.js'
+import type { SecurityOptions } from '../../../../src/harness/options/security-options.js'
 import { parseProperties, propertiesText } from '../../../../src/protocol/java/properties.js'
 
 const PEM = /^-----BEGIN CERTIFICATE-----\n[\s\S]+\n-----END CERTIFICATE-----\n$/

@@ -1,0 +1,195 @@
+import type { Logger } from '../../env/logger.js'
+import type { HttpRequest, HttpResponse } from '../../env/net/http.js'
+import { EventLoopDelay } from '../../env/time/event-loop-delay.js'
+import type { RequestInterceptor } from '../../network/interceptor.js'
+import { DeliveryWatch } from '../../observe/delivery-watch.js'
+import { FetchWatch } from '../../observe/fetch-watch.js'
+import type { ClientHistory } from '../../observe/history/client-history.js'
+import { RequestJournal } from '../../observe/journal.js'
+import { BrokerMetrics } from '../../observe/metrics/broker-metrics.js'
+import { ShareHistory } from '../../observe/share-history.js'
+import { LazyRegistry } from '../../schema-registry/lazy-registry.js'
+import { Recording } from '../../traffic/capture/recording.js'
+import { describeRequests } from '../checks/summaries.js'
+import { UsageChecks } from '../checks/usage-checks.js'
+import { FaultRegistry } from '../faults/fault-registry.js'
+import { GroupFaults } from '../faults/group-faults.js'
+import { RequestGate } from '../faults/request-gate.js'
+import { StrictProfile } from '../faults/strict/strict-profile.js'
+import { isStrict } from '../options/profiles.js'
+import type { BrokerOptions } from '../options/start-options.js'
+import { loggerOf } from '../options/user-logger.js'
+import type { MovableClocks } from './broker-clock.js'
+import type { BrokerNode, NodeInstruments } from './broker-node.js'
+import { RemovedMembers } from './removed-members.js'
+import type { Instrumented } from './server-faults.js'
+import { ServerFaults } from './server-faults.js'
+
+const RECENT_REQUESTS = 50
+
+/** The request interceptors and observers of a broker or cluster. They survive restarts. */
+export class Instruments implements NodeInstruments {
+  readonly clocks: MovableClocks
+  readonly logger: Logger
+  readonly journal: RequestJournal
+  readonly checks: UsageChecks
+  readonly faults: FaultRegistry
+  readonly serverFaults: ServerFaults
+  /** Records wire traffic while a viewer is attached, or permanently after its `begin`. */
+  readonly recording: Recording
+  readonly gate = new RequestGate()
+  readonly fetchWatch: FetchWatch
+  readonly deliveryWatch: DeliveryWatch
+  readonly removedMembers: RemovedMembers
+  readonly shareHistory = new ShareHistory()
+  /** The in-process schema registry. It also sees what other writers append to `_schemas`. */
+  readonly schemas: LazyRegistry
+  /** Called while a test's data still exists: before a reset, the end of a test scope, and closing. */
+  onTestEnd: (() => Promise<void>) | undefined
+  /** Undefined under the other profiles. */
+  readonly strict: StrictProfile | undefined
+  #isRecording = false
+  readonly #added: RequestInterceptor[] = []
+  readonly #metrics = new Map<BrokerNode, BrokerMetrics>()
+  /** Shared by all nodes, because they share the event loop. */
+  readonly #loopDelay = new EventLoopDelay()
+
+  constructor(
+    options: BrokerOptions,
+    private readonly instrumented: Instrumented,
+  ) {
+    const { journal = {}, asVersion } = options
+    this.logger = loggerOf(options.logger)
+    this.clocks = instrumented.nodes[0]!.clocks
+    const { pacing } = this.clocks.clocks
+    this.schemas = new LazyRegistry({
+      brokers: () => instrumented.usable,
+      clocks: this.clocks.clocks,
+      logger: this.logger,
+    })
+    this.journal = new RequestJournal({
+      clock: pacing,
+      ...journal,
+      sendersOf: (peer) => this.fetchWatch.sendersOf(peer),
+    })
+    this.recording = new Recording(
+      () => [...instrumented.nodes, ...(instrumented.controllerNodes ?? [])],
+      pacing,
+    )
+    if (isStrict(options.profile)) {
+      this.strict = new StrictProfile(pacing, (context, cause, topic) =>
+        this.journal.recordTransient(context, cause, topic),
+      )
+    }
+    this.fetchWatch = new FetchWatch(pacing, (id) => this.#topicName(id))
+    this.deliveryWatch = new DeliveryWatch(this.fetchWatch)
+    this.serverFaults = new ServerFaults(instrumented, pacing, this.fetchWatch, this.logger)
+    this.checks = new UsageChecks(() => instrumented.running, this.logger)
+    this.faults = new FaultRegistry({
+      checks: this.checks,
+      brokers: this.serverFaults,
+      groups: new GroupFaults(() => instrumented.usable, this.gate),
+      logger: this.logger,
+      clock: pacing,
+      onFire: (context, { id }) => this.journal.recordFault(context, id),
+      recentRequests: () => describeRequests(this.journal.entries().slice(-RECENT_REQUESTS)),
+      asVersion,
+    })
+    this.removedMembers = new RemovedMembers(this.fetchWatch, this.faults.fetches, pacing)
+  }
+
+  /** Installs the interceptors on all nodes. They add overhead to each request. */
+  attach(): void {
+    for (const node of this.instrumented.nodes) {
+      node.attach(this)
+      if (node.isRunning) this.#watchShares(node)
+    }
+  }
+
+  /** Adds interceptors inside the journal and the faults. */
+  addInterceptors(interceptors: readonly RequestInterceptor[]): void {
+    this.#added.push(...interceptors)
+    this.attach()
+  }
+
+  around(node: BrokerNode): readonly RequestInterceptor[] {
+    const { journal, faults, gate, fetchWatch, removedMembers } = this
+    const metrics = this.#metrics.get(node)?.requests
+    return [
+      ...(metrics === undefined ? [] : [metrics]),
+      ...(this.#isRecording ? [journal] : []),
+      faults,
+      ...this.#added,
+      node.address,
+      gate,
+      ...(this.strict?.around(node) ?? []),
+      fetchWatch,
+      removedMembers,
+      this.deliveryWatch,
+      ...(this.#isRecording ? [journal.insideFaults] : []),
+    ]
+  }
+
+  /** Intercepts schema registry requests, as {@link around} does Kafka requests. */
+  readonly aroundRegistry = (
+    request: HttpRequest,
+    proceed: () => Promise<HttpResponse | undefined>,
+  ): Promise<HttpResponse | undefined> => {
+    const faulty = () => this.faults.interceptHttp(request, () => this.gate.interceptHttp(proceed))
+    return this.#isRecording ? this.journal.interceptHttp(request, faulty) : faulty()
+  }
+
+  /**
+   * Starts the journal, metrics and traffic recording that can be inspected later.
+   * @param isCommand true for the CLI, whose brokers are inspected only through the control API
+   */
+  begin(isCommand: boolean, { controlPort }: BrokerOptions): void {
+    this.attach()
+    if (!isCommand || controlPort !== undefined) this.record()
+    if (controlPort !== undefined) for (const node of this.instrumented.nodes) this.metricsOf(node)
+    if (!isCommand) this.recording.begin()
+  }
+
+  readonly histories = (): readonly ClientHistory[] =>
+    this.instrumented.nodes.map(({ history }) => history)
+
+  /** Starts the request journal. */
+  record(): void {
+    if (this.#isRecording) return
+    this.#isRecording = true
+    this.attach()
+  }
+
+  #topicName(id: string): string | undefined {
+    for (const node of this.instrumented.nodes) {
+      const topic = node.isRunning ? node.running.services.metadata.topicsById.get(id) : undefined
+      if (topic !== undefined) return topic.name
+    }
+    return undefined
+  }
+
+  #watchShares(node: BrokerNode): void {
+    node.running.services.shares.onComplete = this.shareHistory.add
+  }
+
+  renew(node: BrokerNode): Promise<void> {
+    this.#watchShares(node)
+    return this.serverFaults.renew(node, this.faults.active)
+  }
+
+  /** Returns a node's metrics. Collection starts with the first call. */
+  metricsOf(node: BrokerNode): BrokerMetrics {
+    let metrics = this.#metrics.get(node)
+    if (metrics === undefined) {
+      metrics = new BrokerMetrics(
+        () => node.running,
+        this.clocks.clocks.pacing,
+        this.#loopDelay,
+        (id) => this.#topicName(id),
+      )
+      this.#metrics.set(node, metrics)
+      node.attach(this)
+    }
+    return metrics
+  }
+}

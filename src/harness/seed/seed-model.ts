@@ -1,0 +1,87 @@
+import {
+  anything,
+  either,
+  integer,
+  list,
+  mapOf,
+  nullable,
+  object,
+  oneOf,
+  text,
+} from '../../http/schema.js'
+import {
+  NewConfigs,
+  NewOffsets,
+  newPartitions,
+  newRecordFields,
+  OffsetsByTopic,
+} from '../../operations/models.js'
+import { OPTION_VALUES, ROW_OPTIONS } from '../../record-io/read/row-options.js'
+import { COMPATIBILITY_LEVELS } from '../../schema-registry/model.js'
+
+const SeededRecord = object(
+  {},
+  {
+    ...newRecordFields,
+    transaction: oneOf(
+      ['committed', 'aborted', 'open'],
+      'The state of the transaction that the record is part of.',
+    ),
+  },
+)
+
+const SchemaSeedModel = object(
+  {
+    schema: anything(
+      'The schema, as a string or a JSON object, or the path of an .avsc, .json or .proto file.',
+    ),
+  },
+  {
+    schemaType: oneOf(['AVRO', 'JSON', 'PROTOBUF'], 'Default: that of the file, or else AVRO.'),
+    references: list(object({ name: text(), subject: text(), version: integer() })),
+  },
+)
+
+const ROW_OPTION = 'An option of samsa import for reading the file.'
+const dataFileFields = {
+  file: text('A data file to load instead of records, relative to the file that names it.'),
+  ...Object.fromEntries(
+    ROW_OPTIONS.map((name) => {
+      const values = OPTION_VALUES[name]
+      return [name, values === undefined ? text(ROW_OPTION) : oneOf(values, ROW_OPTION)]
+    }),
+  ),
+  columns: either(text(), list(text()), ROW_OPTION),
+}
+
+/** The structure of a JSON or YAML seed. The seed parser validates it. */
+export const SeedModel = object(
+  {},
+  {
+    topics: mapOf(
+      nullable(
+        object(
+          {},
+          {
+            partitions: newPartitions,
+            configs: NewConfigs,
+            records: list(SeededRecord),
+            keySchema: text('The subject whose latest schema serializes the keys.'),
+            valueSchema: text('The subject whose latest schema serializes the values.'),
+            ...dataFileFields,
+          },
+        ),
+      ),
+      'Topics by name.',
+    ),
+    groups: mapOf(NewOffsets, 'Groups by id.'),
+    shareGroups: mapOf(
+      object({}, { configs: NewConfigs, offsets: OffsetsByTopic }),
+      'Groups by id.',
+    ),
+    schemas: mapOf(
+      object({}, { compatibility: oneOf(COMPATIBILITY_LEVELS), versions: list(SchemaSeedModel) }),
+      'Schema registry subjects by name.',
+    ),
+  },
+)

@@ -1,0 +1,246 @@
+import { Admin } from '../admin/admin.js'
+import { configTexts } from '../admin/config-texts.js'
+import { byName, ConfigSource, describeConfigs } from '../admin/configs.js'
+import { requireEmpty } from '../admin/groups.js'
+import type { OffsetsByTopic } from '../admin/offsets-by-topic.js'
+import { commitsOf } from '../admin/offsets-by-topic.js'
+import { partitionViews } from '../admin/partitions.js'
+import type { GroupDescription, RecordQuery } from '../admin/views.js'
+import { isInternalTopic } from '../broker/internal-topic.js'
+import { type ClusterClient, unknownPartitionError } from '../client/cluster-client.js'
+import { partitionsOf, requireKnown } from '../client/metadata.js'
+import { isRetriableTransactionError, retriable } from '../client/retry.js'
+import type { Clock } from '../env/time/clock.js'
+import { ConfigResourceType } from '../metadata/config/resource.js'
+import { describeGroup, groupIds } from '../observe/inspect/groups.js'
+import { InspectedGroup } from '../observe/inspect/inspected-group.js'
+import { shareProgress } from '../observe/inspect/share-groups.js'
+import { TopicRecords } from '../observe/inspect/topic-records.js'
+import { transactionViews } from '../observe/inspect/transactions.js'
+import { ErrorCode, KafkaError } from '../protocol/errors.js'
+import type { RecordSeed } from '../record-io/values/record-seed.js'
+import { IdempotentProducer } from '../record-io/write/idempotent-producer.js'
+import { type ProducedBatch, produceRecords } from '../record-io/write/produce-records.js'
+import { DEFAULT_MAX_RECORDS, partitionModel, recordModel, topicSummary } from './models.js'
+import type { Operations, TopicToCreate } from './operations.js'
+
+/** Maximum time to wait for a topic to be auto-created. */
+const CREATION_TIMEOUT_MS = 3000
+/** A broker may learn of a new topic slightly later than the controller. */
+const BEING_CREATED = retriable(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
+const DONE = { done: true }
+
+/**
+ * Implements the operations with the Kafka protocol, so they work with any Kafka. Error responses are thrown
+ * as KafkaError.
+ */
+export class KafkaOperations implements Operations {
+  readonly #admin: Admin
+  #producer: IdempotentProducer | undefined
+
+  constructor(
+    readonly brokers: ClusterClient,
+    /** Used for timeouts and record timestamps. */
+    private readonly clock: Clock,
+  ) {
+    this.#admin = new Admin(() => brokers)
+  }
+
+  async topics() {
+    const views = [...(await partitionViews(this.brokers))]
+    const topics = views
+      .filter(([name]) => !isInternalTopic(name))
+      .map(([name, partitions]) => topicSummary(name, partitions))
+    return { topics: topics.sort(byName) }
+  }
+
+  async topic(name: string) {
+    const partitions = (await partitionViews(this.brokers, [name])).get(name)!
+    const configs = await describeConfigs(this.brokers.client, ConfigResourceType.TOPIC, name)
+    const own = configs.filter(
+      ({ configSource }) => configSource === ConfigSource.DYNAMIC_TOPIC_CONFIG,
+    )
+    return {
+      name,
+      configs: Object.fromEntries(own.map((each) => [each.name, each.value])),
+      partitions: partitions.map(partitionModel),
+    }
+  }
+
+  async createTopic({ name, partitions, replicationFactor, configs }: TopicToCreate) {
+    const topic = { name, partitions, replicationFactor, configs: configTexts(configs) }
+    await this.#admin.createTopics([topic])
+    return this.brokers.withRetries(() => this.topic(name), BEING_CREATED)
+  }
+
+  /** @param partitions the new partition count, which cannot be lower than the current one */
+  async alterTopic(
+    name: string,
+    partitions: number | undefined,
+    set: ReadonlyMap<string, string>,
+    remove: readonly string[],
+  ) {
+    const before = await this.topic(name)
+    if (partitions !== undefined && partitions !== before.partitions.length) {
+      await this.#admin.createPartitions(name, partitions)
+    }
+    await this.#admin.changeConfigs(ConfigResourceType.TOPIC, name, set, remove)
+    return this.brokers.withRetries(async () => {
+      const topic = await this.topic(name)
+      const isKnown = topic.partitions.length >= (partitions ?? 0)
+      if (!isKnown) throw new KafkaError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
+      return topic
+    }, BEING_CREATED)
+  }
+
+  async deleteTopic(name: string) {
+    requireKnown((await this.brokers.topics([name]))[0]!)
+    await this.#admin.deleteTopics([name])
+    return DONE
+  }
+
+  async purgeTopic(name: string) {
+    try {
+      await this.#admin.purge(name, await partitionsOf(this.brokers, name))
+      return DONE
+    } catch (error) {
+      if (error instanceof KafkaError && error.code === ErrorCode.POLICY_VIOLATION) {
+        error.message +=
+          ": records can be deleted only if the topic's cleanup.policy includes delete"
+      }
+      throw error
+    }
+  }
+
+  async records(name: string, query: RecordQuery) {
+    const partitions = async () => {
+      await this.brokers.topicWithLeaders(name, query.partition)
+      return (await partitionViews(this.brokers, [name])).get(name)!
+    }
+    const topic = new TopicRecords({ name, partitions }, () => this.brokers, this.clock)
+    const found = await topic.all({ ...query, max: query.max ?? DEFAULT_MAX_RECORDS })
+    return { records: found.map(recordModel) }
+  }
+
+  /**
+   * Returns a topic's partition count. Like any client's metadata request, this may auto-create the topic.
+   * @param timeoutMs maximum time to wait for the topic to exist
+   */
+  partitionCount(name: string, timeoutMs?: number): Promise<number> {
+    return this.brokers.withRetries(
+      async () => {
+        // An unavailable broker may take longer than topic creation, so it has its own retry timeout.
+        const request = () => this.brokers.topics([name], true)
+        const [topic] = await this.brokers.withRetries(request)
+        requireKnown(topic!)
+        return topic!.partitions.length
+      },
+      BEING_CREATED,
+      timeoutMs,
+    )
+  }
+
+  async produce(name: string, records: readonly RecordSeed[]) {
+    await this.produceBatches(name, records)
+    return { produced: records.length }
+  }
+
+  /** Produces records, and returns their partitions and offsets. */
+  async produceBatches(
+    name: string,
+    records: readonly RecordSeed[],
+  ): Promise<readonly ProducedBatch[]> {
+    const topic = { name, partitions: await this.partitionCount(name, CREATION_TIMEOUT_MS) }
+    const producer =
+      this.#producer ??
+      (await this.brokers.withRetries(() => IdempotentProducer.create(this.#admin)))
+    // After a failure the next sequence number is unknown, so the producer cannot be reused.
+    this.#producer = undefined
+    const batches = await produceRecords(
+      this.brokers,
+      topic,
+      records,
+      () => this.clock.now(),
+      (...batch) => producer.identify(...batch),
+    )
+    this.#producer = producer
+    return batches
+  }
+
+  async groups() {
+    const ids = await this.#fromEach(groupIds)
+    return { groups: await Promise.all(ids.map((id) => describeGroup(this.brokers, id))) }
+  }
+
+  async group(groupId: string): Promise<GroupDescription> {
+    const group = await describeGroup(this.brokers, groupId)
+    if (group.state !== 'Dead') return group
+    throw new KafkaError(ErrorCode.GROUP_ID_NOT_FOUND, `Group ${groupId} does not exist`)
+  }
+
+  async deleteGroup(groupId: string) {
+    requireEmpty(await this.group(groupId))
+    await this.#admin.deleteGroups([groupId])
+    return DONE
+  }
+
+  async offsets(groupId: string, topic?: string) {
+    const known = (await this.brokers.topics()).map(({ name }) => name!)
+    const group = new InspectedGroup(groupId, {
+      brokers: () => this.brokers,
+      clock: this.clock,
+      partitions: (topics) => partitionViews(this.brokers, topics),
+      topics: () => known.filter((name) => !isInternalTopic(name)),
+      // Only the broker, which sees the group's fetches, knows this.
+      startOffset: () => undefined,
+      shareProgress: (group, of) => shareProgress(this.brokers, group.groupId, of),
+    })
+    const report = await group.report(topic)
+    // A group without offsets may not exist; `group` then throws.
+    if (report.offsets.length === 0) await this.group(groupId)
+    return report
+  }
+
+  async commitOffsets(groupId: string, offsets: OffsetsByTopic) {
+    const group = await describeGroup(this.brokers, groupId)
+    const topics = await this.brokers.topics(Object.keys(offsets))
+    topics.forEach(requireKnown)
+    const partitions = new Map(
+      topics.map((each) => [each.name, each.partitions.map((one) => one.partitionIndex)]),
+    )
+    const commits = commitsOf(offsets, (topic) => partitions.get(topic)!)
+    for (const { topic, partition } of commits) {
+      if (!partitions.get(topic)!.includes(partition)) throw unknownPartitionError(topic, partition)
+    }
+    await this.#admin.resetOffsets(group, commits)
+    return this.offsets(groupId)
+  }
+
+  async transactions() {
+    return { transactions: await this.#fromEach(transactionViews) }
+  }
+
+  fenceProducer(transactionalId: string) {
+    return this.brokers.withRetries(
+      () => this.#admin.initProducerId(transactionalId),
+      isRetriableTransactionError,
+    )
+  }
+
+  /** Runs a query that needs every broker. Retries until a dead broker has left the metadata. */
+  #fromEach<T>(request: (brokers: ClusterClient) => Promise<T>): Promise<T> {
+    return this.brokers.withRetries(async () => {
+      await this.brokers.topics([])
+      return request(this.brokers)
+    })
+  }
+
+  changeConfigs(
+    type: ConfigResourceType,
+    name: string,
+    set: ReadonlyMap<string, string>,
+    remove: readonly string[] = [],
+  ): Promise<void> {
+    return this.#admin.changeConfigs(type, name, set, remove)
+  }
+}
