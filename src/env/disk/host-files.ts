@@ -95,3 +95,10 @@ export function createPrivateDirectory(path: string): void {
 
 /** @throws NodeJS.ErrnoException */
 export const requireWritable = (path: string): void => fs.accessSync(path, fs.constants.W_OK)
+
+/** Tests whether a path exists and belongs to this user. Windows has no user IDs, so any owner counts. */
+export function isOwnPath(path: string): boolean {
+  if (!fs.existsSync(path)) return false
+  const user = process.getuid?.()
+  return user === undefined || fs.lstatSync(path).uid === user
+}
