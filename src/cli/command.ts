@@ -1,26 +1,22 @@
 import { parseAddress } from '../env/net/address-text.js'
 import type { CompiledScript } from '../env/process/compiled-script.js'
-import { UsageError } from './parsing/usage.js'
 import { type Invocation, parseCommandLine } from './program.js'
+import { FAILED, reportError, USAGE_ERROR } from './report-error.js'
 import { welcome } from './start/welcome.js'
+import { isClosedPipe } from './terminal/output-error.js'
 import { exitProcess } from './terminal/signals.js'
 import {
-  escapeControls,
-  exitOnClosedStdout,
   flushStdout,
   ignoreClosedOutput,
   isStdoutTerminal,
+  onPrintError,
   print,
-  printError,
   printStderr,
-  writeStdout,
 } from './terminal/terminal.js'
 
 /** Defined by the build. */
 declare const SAMSA_VERSION: string
 
-const FAILED = 1
-const USAGE_ERROR = 2
 const BACKGROUND = '--background'
 
 /** Runs a command, loading only its own implementation. @returns the exit code */
@@ -39,27 +35,18 @@ async function run(given: readonly string[], bundle?: CompiledScript): Promise<n
   bundle?.saveOnExit(useOf(invocation), (code) => code !== FAILED && code !== USAGE_ERROR)
   // A tool finishes its work, such as committing offsets, even if its output is closed.
   if (invocation.kind === 'tool') ignoreClosedOutput()
-  else exitOnClosedStdout()
+  else onPrintError((error) => exitProcess(reportError(error, printStderr)))
+  if (invocation.kind === 'client') {
+    const { processHost, runToExit } = await import('./run.js')
+    return runToExit(invocation, processHost())
+  }
   let lines: readonly string[] = []
   let exitCode = 0
-  const notices: string[] = []
   if (invocation.kind === 'help') lines = invocation.lines
   else if (invocation.kind === 'version') lines = [SAMSA_VERSION]
   else if (invocation.kind === 'start')
     lines = await startInBackground(args, invocation.args.projectNote)
-  else if (invocation.kind === 'client') {
-    const { runClientCommand } = await import('./run.js')
-    // Notices come after the output, where the user sees them, unless the output never ends.
-    const notify =
-      invocation.parsed.has('follow') || invocation.form.words === 'consume'
-        ? printError
-        : (text: string) => notices.push(text)
-    const setExitCode = (code: number): void => {
-      exitCode = code
-    }
-    const streams = { write: writeStdout, notify, setExitCode, isTerminal: isStdoutTerminal() }
-    lines = await runClientCommand(invocation, process.env, print, streams)
-  } else if (invocation.kind === 'completion') {
+  else if (invocation.kind === 'completion') {
     const { completion } = await import('./completion.js')
     lines = await completion(invocation.args, process.env)
   } else {
@@ -68,8 +55,9 @@ async function run(given: readonly string[], bundle?: CompiledScript): Promise<n
     exitCode = await runTool(tool, rest, { print, printStderr })
   }
   for (const line of lines) print(line)
-  await flushStdout()
-  for (const notice of notices) printError(notice)
+  await flushStdout().catch((error) => {
+    if (!isClosedPipe(error)) throw error
+  })
   return exitCode
 }
 
@@ -113,20 +101,13 @@ async function startInBackground(
   return welcome(started, process.env, isStdoutTerminal() ? 'background' : undefined)
 }
 
-function reportError(error: unknown): number {
-  const message = error instanceof Error ? error.message : String(error)
-  // Each suggested command ends its own line, so that it can be copied.
-  const [problem = '', ...advice] = message.split(/\n(?=To )/)
-  printError(problem)
-  for (const line of advice) printStderr(`  ${escapeControls(line)}`)
-  return error instanceof UsageError ? USAGE_ERROR : FAILED
-}
-
 /**
  * Runs a command line and exits the process.
  *
  * @param bundle the running script, whose compile cache the command extends
  */
 export function runCommand(args: readonly string[], bundle?: CompiledScript): void {
-  void run(args, bundle).catch(reportError).then(exitProcess)
+  void run(args, bundle)
+    .catch((error) => reportError(error, printStderr))
+    .then(exitProcess)
 }

@@ -1,14 +1,68 @@
+import { systemNetwork } from '../env/net/node-network.js'
+import { systemRandom } from '../env/random.js'
+import { systemClock } from '../env/time/clock.js'
 import { localControlOptions } from './commands/local/console.js'
-import type { Streams } from './context/command.js'
+import type { CommandHost, Reports } from './context/command.js'
 import { LazyConnections } from './context/connections.js'
+import { writeLines } from './context/write-lines.js'
 import type { Environment } from './parsing/environment.js'
 import { isUnsignedInteger, UsageError } from './parsing/usage.js'
 import { type ClientInvocation, parseCommandLine } from './program.js'
-import { escapeJson } from './terminal/terminal.js'
+import { reportError } from './report-error.js'
+import { isClosedPipe } from './terminal/output-error.js'
+import { onStopSignal } from './terminal/signals.js'
+import {
+  errorLine,
+  escapeJson,
+  inputBytes,
+  isStdoutTerminal,
+  print,
+  printStderr,
+  writeStdout,
+} from './terminal/terminal.js'
+
+export const processHost = (): CommandHost => ({
+  environment: process.env,
+  clock: systemClock,
+  network: systemNetwork,
+  random: systemRandom,
+  isTerminal: isStdoutTerminal(),
+  print,
+  write: writeStdout,
+  printStderr,
+  input: inputBytes,
+  onStopSignal,
+})
+
+/** Runs a client command, and prints its output, its notices and its error. @returns the exit code */
+export async function runToExit(invocation: ClientInvocation, host: CommandHost): Promise<number> {
+  const printNotice = (notice: string): void => host.printStderr(errorLine(notice))
+  // Notices come after the output, where the user sees them, unless the output never ends.
+  const isEndless = invocation.parsed.has('follow') || invocation.form.words === 'consume'
+  const notices: string[] = []
+  let exitCode = 0
+  const reports: Reports = {
+    notify: isEndless ? printNotice : (notice) => notices.push(notice),
+    setExitCode: (code) => {
+      exitCode = code
+    },
+  }
+  try {
+    await writeLines(host, await runClientCommand(invocation, { ...host, ...reports }))
+    notices.forEach(printNotice)
+    return exitCode
+  } catch (error) {
+    if (isClosedPipe(error)) return 0
+    notices.forEach(printNotice)
+    const failureCode = reportError(error, host.printStderr)
+    return exitCode || failureCode
+  }
+}
 
 /**
- * Parses and runs any command except `start`, `tool` and `completion`.
+ * Parses and runs any command except `start`, `tool` and `completion`, without using stdout.
  *
+ * @param print receives the lines that the command prints while it runs
  * @see runClientCommand
  */
 export async function runCommand(
@@ -16,33 +70,36 @@ export async function runCommand(
   args: readonly string[],
   environment: Environment,
   print: (line: string) => void = () => {},
-  streams?: Streams,
+  overrides?: Partial<CommandHost & Reports>,
 ): Promise<readonly string[]> {
   const invocation = await parseCommandLine([name, ...args])
   if (invocation.kind === 'help') return invocation.lines
-  if (invocation.kind === 'client') return runClientCommand(invocation, environment, print, streams)
-  throw new Error(`samsa ${name} is not a client command`)
+  if (invocation.kind !== 'client') throw new Error(`samsa ${name} is not a client command`)
+  const write: CommandHost['write'] = async (data) => {
+    for (const line of Buffer.from(data).toString().split('\n').slice(0, -1)) print(line)
+  }
+  const captured = { environment, isTerminal: false, print, write, notify: () => {} }
+  return runClientCommand(invocation, { ...processHost(), ...captured, ...overrides })
 }
 
 /**
- * @param print receives the lines that the command prints while it runs
- * @returns the remaining output
- * @throws UsageError, ControlApiError, UnreachableError, KafkaError
+ * @returns the output that the command has not printed while it ran
+ * @throws UsageError, ControlApiError, UnreachableError, KafkaError, OutputError
  */
-export async function runClientCommand(
+async function runClientCommand(
   { form, parsed }: ClientInvocation,
-  environment: Environment,
-  print: (line: string) => void,
-  streams: Streams = { write: async () => {}, notify: () => {} },
+  host: CommandHost & Reports,
 ): Promise<readonly string[]> {
+  const { environment, clock, network, random } = host
   let local: Readonly<Record<string, string | undefined>> = {}
-  const brokers = new LazyConnections((name) => local[name] ?? parsed.value(name), environment)
+  const option = (name: string) => local[name] ?? parsed.value(name)
+  const brokers = new LazyConnections(option, environment, { clock, network, random })
   const integer = (option: string, max?: number) => parseInteger(option, parsed.value(option), max)
   try {
     if (form.findsLocalBroker) local = await localControlOptions(parsed, environment)
-    const call = Object.assign(brokers, parsed, streams, { integer, print })
+    const call = Object.assign(brokers, parsed, host, { integer })
     const { json, lines, terminalLines = lines, jsonText } = await form.run(call)
-    if (!parsed.has('json')) return streams.isTerminal ? terminalLines : lines
+    if (!parsed.has('json')) return host.isTerminal ? terminalLines : lines
     const text: string | undefined = jsonText ?? JSON.stringify(json)
     return text === undefined ? [] : [escapeJson(text)]
   } catch (error) {

@@ -5,7 +5,7 @@ import { kafkaSuiteHeadline } from '../../scripts/docs/kafka-suite.js'
 import { problems } from '../../scripts/docs/problems.js'
 import { settings } from '../../scripts/docs/settings.js'
 import { COMMAND_NAMES, loadDefinition, parseCommandLine } from '../../src/cli/program.js'
-import { runClientCommand } from '../../src/cli/run.js'
+import { runCommand } from '../../src/cli/run.js'
 
 t.test('COMPATIBILITY.md is up to date (npm run compatibility)', async (t) => {
   t.equal(readFileSync('COMPATIBILITY.md', 'utf8'), await compatibility())
@@ -54,7 +54,7 @@ t.test('docs/reference/cli.md covers every command and option, with valid exampl
     const invocation = await parseCommandLine(words)
     if (invocation.kind !== 'client' || /--(control|bootstrap)/.test(words.join(' '))) continue
     if (STANDALONE_COMMANDS.includes(words[0]!)) continue
-    const run = runClientCommand(invocation, environment, () => {})
+    const run = runCommand(words[0]!, words.slice(1), environment)
     if (words[0] === 'status') await t.resolves(run)
     // The command connects only after its arguments are validated.
     else await t.rejects(run, { message: NO_BROKER_ERROR }, words.join(' '))

@@ -1,3 +1,6 @@
+import type { Network } from '../../env/net/network.js'
+import type { Random } from '../../env/random.js'
+import type { Clock } from '../../env/time/clock.js'
 import type { KafkaOperations } from '../../operations/kafka-operations.js'
 import type { Operations } from '../../operations/operations.js'
 import type { Environment } from '../parsing/environment.js'
@@ -14,25 +17,37 @@ export interface Connections {
   kafka(): Promise<KafkaOperations>
 }
 
-/** Output other than lines on stdout. */
-export interface Streams {
-  /** Writes to stdout without a line break, and resolves when it has been flushed. */
+/** The process that runs a command. A simulation replaces it. */
+export interface CommandHost {
+  readonly environment: Environment
+  readonly clock: Clock
+  readonly network: Network
+  readonly random: Random
+  /** Whether stdout is a terminal. Otherwise, scripts may depend on the layout. */
+  readonly isTerminal: boolean
+  /** Prints a line while the command is still running. A failure ends the process. */
+  readonly print: (line: string) => void
+  /** Writes to stdout without a line break, and resolves when it has been flushed. @throws OutputError */
   readonly write: (data: string | Uint8Array) => Promise<void>
+  readonly printStderr: (line: string) => void
+  /** Reads stdin. */
+  readonly input: () => AsyncIterable<Buffer>
+  /** Calls the listener for SIGINT or SIGTERM, instead of ending the process. */
+  readonly onStopSignal: (listener: (exitCode: number) => void) => void
+}
+
+/** The results of a command other than its output. */
+export interface Reports {
   /** Reports on stderr that the output is incomplete or degraded. */
   readonly notify: (message: string) => void
   /** Sets the exit code of a command that prints its result (default: 0). */
   readonly setExitCode?: (exitCode: number) => void
-  /** Whether stdout is a terminal. Otherwise, scripts may depend on the layout. */
-  readonly isTerminal?: boolean
 }
 
 /** The parsed arguments and I/O of one command invocation. */
-export interface CommandContext extends Connections, ParsedArguments, Streams {
+export interface CommandContext extends Connections, ParsedArguments, CommandHost, Reports {
   /** @throws UsageError unless the value is an integer from 0 to `max` */
   integer(name: string, max?: number): number | undefined
-  readonly environment: Environment
-  /** Prints a line while the command is still running. */
-  readonly print: (line: string) => void
 }
 
 export interface CommandOutput {

@@ -19,10 +19,7 @@ import { type ClientProperties, localClientConfig, readClientConfig } from './co
 import { ControlClient, controlUrl, hasControlUrl } from './control-client.js'
 import { ControlOperations } from './control-operations.js'
 
-interface ClientOverrides
-  extends Partial<
-    Pick<SocketTransportOptions, 'clientId' | 'reconnectBackoffMs' | 'reconnectBackoffMaxMs'>
-  > {
+interface ClientOverrides extends Partial<Omit<SocketTransportOptions, 'security'>> {
   /** The security settings to use without `--command-config`. */
   readonly properties?: ClientProperties
 }
@@ -101,7 +98,7 @@ export class LazyConnections implements Connections {
     const properties = config === undefined ? given : readClientConfig(config)
     const text = await this.#bootstrap(properties)
     const addresses = bootstrapAddresses(text)
-    const [clock, random] = [systemClock, systemRandom]
+    const { clock = systemClock, random = systemRandom } = overrides
     const login = properties ?? (await localClientConfig(addresses, this.environment))
     const security = login && (await clientSecurity(login, { clock, random }))
     const options = {

@@ -1,39 +1,58 @@
+import { isStdoutFile, writeStdoutFile } from '../../env/process/stdout-file.js'
+import { once } from '../../protocol/once.js'
 import { unicodeEscape } from '../../util/bidi.js'
+import { OutputError } from './output-error.js'
 
 export const inputBytes = (): AsyncIterable<Buffer> => process.stdin
 
-/** Prints a line to stdout. */
-export function print(line: string): void {
-  process.stdout.write(`${line}\n`)
+const writesToFile = once(isStdoutFile)
+/** The first error of stdout. Later writes fail too, so that the output has no gap. */
+let stdoutError: OutputError | undefined
+let onFailedPrint = (_error: OutputError): void => {}
+
+function write(data: string | Uint8Array, done: (error: OutputError | undefined) => void): void {
+  const finish = (error?: Error | null): void => {
+    if (error) stdoutError ??= new OutputError(error)
+    done(stdoutError)
+  }
+  if (stdoutError !== undefined) finish()
+  else if (writesToFile()) finish(errorOf(() => writeStdoutFile(data)))
+  else process.stdout.write(data, finish)
 }
 
-/** Writes to stdout, and resolves when it has been flushed. */
+function errorOf(action: () => void): Error | undefined {
+  try {
+    action()
+    return undefined
+  } catch (error) {
+    return error as Error
+  }
+}
+
+/** Prints a line to stdout, without waiting for the result. */
+export function print(line: string): void {
+  write(`${line}\n`, (error) => error && onFailedPrint(error))
+}
+
+/** Writes to stdout, and resolves when it has been flushed. @throws OutputError */
 export function writeStdout(data: string | Uint8Array): Promise<void> {
-  return new Promise((resolve) => {
-    process.stdout.write(data, () => resolve())
+  return new Promise((resolve, reject) => {
+    write(data, (error) => (error ? reject(error) : resolve()))
   })
 }
 
-/** Resolves when stdout has been flushed. */
+/** Resolves when stdout has been flushed. @throws OutputError if any write has failed */
 export const flushStdout = (): Promise<void> => writeStdout('')
 
-/** Like {@link writeStdout}, but resolves to false if stdout is closed. */
+/** Like {@link writeStdout}, but resolves to false if the write fails. */
 export function tryWriteStdout(bytes: Buffer): Promise<boolean> {
-  return new Promise((resolve) => {
-    process.stdout.write(bytes, (error) => resolve(!error))
-  })
+  return new Promise((resolve) => write(bytes, (error) => resolve(error === undefined)))
 }
 
-const exitQuietly = (): never => process.exit(0)
-
-/** Exits when stdout is closed, for example by `| head`. */
-export function exitOnClosedStdout(): void {
-  process.stdout.on('error', exitQuietly)
-}
-
-/** Calls the listener when stdout is closed, instead of exiting. */
-export function onClosedStdout(listener: () => void): void {
-  process.stdout.off('error', exitQuietly).on('error', listener)
+/** Passes the errors of {@link print} to the listener. Those of {@link writeStdout} go to its caller. */
+export function onPrintError(listener: (error: OutputError) => void): void {
+  process.stdout.on('error', () => {})
+  onFailedPrint = listener
 }
 
 /** Characters that a terminal interprets, or that reorder the text or break its line. */
@@ -53,9 +72,13 @@ export function ignoreClosedOutput(): void {
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => {})
 }
 
+/** Formats an error or a notice as one line. */
+export const errorLine = (message: string): string =>
+  `samsa: ${escapeControls(message.replace(/\s*\n\s*/g, ' '))}`
+
 /** Prints a one-line error to stderr. */
 export function printError(message: string): void {
-  printStderr(`samsa: ${escapeControls(message.replace(/\s*\n\s*/g, ' '))}`)
+  printStderr(errorLine(message))
 }
 
 /** Prints a one-line warning to stderr. */

@@ -16,7 +16,7 @@ import { openSchemaStore } from '../../context/schema-store.js'
 import { UsageError } from '../../parsing/usage.js'
 import { Progress } from '../../terminal/progress.js'
 import { cell } from '../../terminal/table.js'
-import { escapeJson, flushStdout, printWarning } from '../../terminal/terminal.js'
+import { errorLine, escapeJson } from '../../terminal/terminal.js'
 import { localSchemaOptions } from '../common/record-options.js'
 import type { RecordPrinter } from './record-printer.js'
 import { FILTER_OPTIONS, selectRecords } from './record-reader.js'
@@ -74,7 +74,7 @@ export async function exportTopic(call: CommandContext): Promise<CommandOutput> 
     await Promise.all([output?.close(), store.formats.close()])
   }
   warnings.push(...(collector?.warnings ?? []))
-  warnings.forEach(printWarning)
+  for (const warning of warnings) call.printStderr(errorLine(`warning: ${warning}`))
   if (file === '-') return { json: undefined, lines: [] }
   return { json: { exported, warnings }, lines: [`exported ${exported} to ${cell(file)}`] }
 }
@@ -174,10 +174,7 @@ async function readLines(
 }
 
 const stdout = (call: CommandContext): FileWriter => ({
-  write: (text) => {
-    // JSON has already escaped the ASCII control characters.
-    call.print(text.slice(0, -1).replace(/[\x7f-\uffff]+/g, escapeJson))
-    return flushStdout()
-  },
-  close: flushStdout,
+  // JSON has already escaped the ASCII control characters.
+  write: (text) => call.write(text.replace(/[\x7f-\uffff]+/g, escapeJson)),
+  close: async () => {},
 })

@@ -10,8 +10,6 @@ import { partitionName } from '../../../protocol/topic-partition.js'
 import type { CommandContext } from '../../context/command.js'
 import { LazyConnections } from '../../context/connections.js'
 import { UsageError } from '../../parsing/usage.js'
-import { onStopSignal } from '../../terminal/signals.js'
-import { onClosedStdout } from '../../terminal/terminal.js'
 import { type Fetched, type Position, TopicConsumer } from '../../tools/console/consumer.js'
 import { GroupMember } from '../../tools/console/group-member.js'
 import type { DecodedRecord } from './record-decoder.js'
@@ -68,16 +66,13 @@ export async function consumeAsGroup(
     warn: call.notify,
   })
   const poll = interruptible(call, consumer)
-  const output = new AbortController()
-  onClosedStdout(() => output.abort())
   try {
     await reading.printer.add([])
     let remaining = max
-    while (remaining > 0 && !output.signal.aborted) {
+    while (remaining > 0) {
       const fetched = await poll()
       if (fetched === undefined) return
-      for (const each of fetched)
-        remaining -= await printFetched(reading, each, remaining, output.signal)
+      for (const each of fetched) remaining -= await printFetched(reading, each, remaining)
       if (!follows && !member.mustJoin && consumer.positions.every(isAtEnd)) return
     }
   } finally {
@@ -104,7 +99,7 @@ function interruptible(
 ): () => Promise<readonly Fetched[] | undefined> {
   let isStopped = false
   let interrupt = (): void => {}
-  onStopSignal((exitCode) => {
+  call.onStopSignal((exitCode) => {
     call.setExitCode?.(exitCode)
     isStopped = true
     interrupt()
@@ -122,7 +117,6 @@ async function printFetched(
   { select, printer }: GroupReading,
   [position, data]: Fetched,
   max: number,
-  closed: AbortSignal,
 ): Promise<number> {
   if (max === 0) return 0
   if (magic(data.records!, 0) < MAGIC_V2) {
@@ -138,8 +132,6 @@ async function printFetched(
   for await (const chunk of select(models)) {
     const shown = chunk.slice(0, max - count)
     await printer.add(shown)
-    // Records that the pipe has not accepted stay uncommitted.
-    if (closed.aborted) return count
     count += shown.length
     if (count < max) continue
     advance(position, shown.at(-1)!.model.offset + 1)

@@ -37,7 +37,7 @@ import { openSchemaStore, type SchemaStore } from '../../context/schema-store.js
 import { UsageError, withUsageErrors } from '../../parsing/usage.js'
 import { Progress } from '../../terminal/progress.js'
 import { cell, table, timeText } from '../../terminal/table.js'
-import { inputBytes, printError, printWarning } from '../../terminal/terminal.js'
+import { errorLine } from '../../terminal/terminal.js'
 import { plainValueWarnings } from './subject-warning.js'
 
 /** A pipe cannot be read twice, so it is held in memory. */
@@ -111,8 +111,9 @@ export async function importFile(call: CommandContext): Promise<CommandOutput> {
 /** Reads and validates the whole file, without changing the cluster. */
 async function checkFile(context: ImportContext): Promise<CheckedFile> {
   const { call, topic, file, options, renumbering, kafka, store, progress } = context
-  const content = await contentOf(file)
-  const onLayout = (layout: string): void => printError(`reading ${file} as ${layout}`)
+  const content = await contentOf(call, file)
+  const onLayout = (layout: string): void =>
+    call.printStderr(errorLine(`reading ${file} as ${layout}`))
   const serializer = await serializerOf(call, store)
   const open = (more: Partial<FileOptions>): RecordSource => {
     const source = recordFile(content, file, () => topic, { ...options, ...more })
@@ -130,7 +131,7 @@ async function checkFile(context: ImportContext): Promise<CheckedFile> {
     throw new Error(`topic ${topic} no longer exists: import the whole file, without --resume`)
   }
   const warnings = [
-    ...input.check(topics, systemClock.now()),
+    ...input.check(topics, call.clock.now()),
     ...(await input.validate(topics, {
       brokers: kafka.brokers,
       registry: async () => store,
@@ -177,8 +178,8 @@ async function runImport(context: ImportContext, checked: CheckedFile): Promise<
   return { json: { imported, warnings }, lines: [`imported ${imported} to ${cell(topic)}`] }
 }
 
-function printWarnings({ file }: ImportContext, warnings: readonly string[]): void {
-  for (const warning of warnings) printWarning(`${file}: ${warning}`)
+function printWarnings({ call, file }: ImportContext, warnings: readonly string[]): void {
+  for (const warning of warnings) call.printStderr(errorLine(`warning: ${file}: ${warning}`))
 }
 
 async function serializerOf(
@@ -286,13 +287,13 @@ function valueSubjectAdvice({ call, options }: ImportContext, subject: string): 
   return `run: ${importCommand([...args, '--value-subject', subject], options)}`
 }
 
-async function contentOf(file: string): Promise<FileContent> {
+async function contentOf(call: CommandContext, file: string): Promise<FileContent> {
   const type = file === '-' ? 'other' : namedPathType(file)
   if (type === undefined) throw new Error('no such file')
   if (type === 'file') return () => fileChunks(file)
   const chunks: Buffer[] = []
   let bytes = 0
-  for await (const chunk of file === '-' ? inputBytes() : fileChunks(file)) {
+  for await (const chunk of file === '-' ? call.input() : fileChunks(file)) {
     chunks.push(chunk)
     bytes += chunk.length
     if (bytes <= MAX_PIPE_MIB * 2 ** 20) continue

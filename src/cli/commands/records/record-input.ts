@@ -38,7 +38,7 @@ export function inputBatches(
   }
   if (values.length > 0) return [values.map((value) => Buffer.from(value))]
   if (isStdinTerminal()) printStderr('Enter one record per line. Press Ctrl-D to finish.')
-  return inputLines()
+  return inputLines(call.input())
 }
 
 async function* fileLines(file: string): AsyncGenerator<readonly Buffer[]> {

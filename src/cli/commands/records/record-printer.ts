@@ -3,6 +3,7 @@ import { compileFormat } from '../../../record-io/display/format-string.js'
 import type { DecodedParts } from '../../../record-io/display/record-filter.js'
 import { isPlainValue } from '../../../schema-registry/decoding/framing.js'
 import type { CommandContext, CommandOutput } from '../../context/command.js'
+import { writeLines } from '../../context/write-lines.js'
 import { withUsageErrors } from '../../parsing/usage.js'
 import { cell, table, tableWithNotes, timeText } from '../../terminal/table.js'
 import { escapeControls, escapeJson, isStdoutTerminal } from '../../terminal/terminal.js'
@@ -88,10 +89,9 @@ function linePrinter(call: CommandContext, isDetailed: boolean): RecordPrinter {
   let needsHeader = !isJson
   return {
     add: (records) => {
-      if (needsHeader) call.print(line(COLUMNS))
+      const header = needsHeader ? [line(COLUMNS)] : []
       needsHeader = false
-      for (const each of records) call.print(textOf(each))
-      return call.write('')
+      return writeLines(call, header.concat(records.map(textOf)))
     },
     finish: async () => NOTHING,
   }

@@ -1,4 +1,3 @@
-import { systemClock } from '../../../env/time/clock.js'
 import { SCHEMAS_TOPIC } from '../../../schema-registry/schemas-log.js'
 import type { CommandContext } from '../../context/command.js'
 import { openSchemaStore } from '../../context/schema-store.js'
@@ -10,7 +9,7 @@ const TIMEOUT_MS = 3000
 export async function plainValueWarnings(call: CommandContext, topic: string): Promise<string[]> {
   const subject = `${topic}-value`
   const subjects = await new Promise<readonly string[]>((resolve) => {
-    const timer = systemClock.after(TIMEOUT_MS, () => resolve([]))
+    const timer = call.clock.after(TIMEOUT_MS, () => resolve([]))
     void subjectsOf(call)
       .then(resolve, () => resolve([]))
       .finally(() => timer.cancel())
