@@ -1,36 +1,23 @@
 import type { SchemaSource } from './format.js'
 import type { SchemaContent, SchemaReference, SchemaRequest, SubjectSchema } from './model.js'
 import type { CompatibilityVerdict } from './registry.js'
-import { RegistryError } from './registry-error.js'
+import { RegistryTransport } from './registry-transport.js'
 
-const MEDIA_TYPE = 'application/vnd.schemaregistry.v1+json'
 /** Defaults for the fields that responses omit. */
 const BY_DEFAULT = { schemaType: 'AVRO', references: [] } as const
 /** Maximum number of direct and transitive references of one schema. */
 const MAX_REFERENCES = 1000
-
-interface ErrorBody {
-  readonly error_code?: number
-  readonly message?: string
-}
 
 type Query = Readonly<Record<string, string | boolean>>
 type Version = number | 'latest'
 
 /** A client of a registry's HTTP API, with the same methods as `SchemaRegistry`. */
 export class RemoteSchemas {
-  readonly #url: string
-  readonly #headers: Readonly<Record<string, string>>
+  readonly #transport: RegistryTransport
 
   /** @param url may include credentials: `http://user:password@host:8081` */
   constructor(url: string) {
-    const { username, password, origin, pathname } = new URL(url)
-    this.#url = `${origin}${pathname.replace(/\/$/, '')}`
-    const login = [username, password].map(decodeURIComponent).join(':')
-    this.#headers = {
-      accept: MEDIA_TYPE,
-      ...(username === '' ? {} : { authorization: `Basic ${btoa(login)}` }),
-    }
+    this.#transport = new RegistryTransport(url)
   }
 
   async schemaById(id: number, { subject }: { subject?: string } = {}): Promise<SubjectSchema> {
@@ -43,19 +30,19 @@ export class RemoteSchemas {
   }
 
   idsOfGuid(guid: string): Promise<readonly { context: string; id: number }[]> {
-    return this.#request('GET', `/schemas/guids/${guid}/ids`)
+    return this.#transport.request('GET', `/schemas/guids/${guid}/ids`)
   }
 
   versionsOfId(id: number, query: Query): Promise<readonly { subject: string; version: number }[]> {
-    return this.#request('GET', `/schemas/ids/${id}/versions${queryText(query)}`)
+    return this.#transport.request('GET', `/schemas/ids/${id}/versions${queryText(query)}`)
   }
 
   subjects(query: Query): Promise<readonly string[]> {
-    return this.#request('GET', `/subjects${queryText(query)}`)
+    return this.#transport.request('GET', `/subjects${queryText(query)}`)
   }
 
   versions(subject: string, query: Query): Promise<readonly number[]> {
-    return this.#request('GET', `${versionsPath(subject)}${queryText(query)}`)
+    return this.#transport.request('GET', `${versionsPath(subject)}${queryText(query)}`)
   }
 
   version(subject: string, version: Version, query: Query = {}): Promise<SubjectSchema> {
@@ -63,7 +50,7 @@ export class RemoteSchemas {
   }
 
   lookUp(subject: string, schema: SchemaRequest, query: Query): Promise<SubjectSchema> {
-    return this.#request('POST', `${subjectPath(subject)}${queryText(query)}`, schema)
+    return this.#transport.request('POST', `${subjectPath(subject)}${queryText(query)}`, schema)
   }
 
   async register(
@@ -72,7 +59,7 @@ export class RemoteSchemas {
     query: Query = {},
   ): Promise<SubjectSchema> {
     const path = `${versionsPath(subject)}${queryText(query)}`
-    const registered = await this.#request<SubjectSchema>('POST', path, schema)
+    const registered = await this.#transport.request<SubjectSchema>('POST', path, schema)
     if (registered.version !== undefined) return registered
     // Before version 8, Confluent Schema Registry returns only the id.
     return this.lookUp(subject, schema, query)
@@ -85,7 +72,7 @@ export class RemoteSchemas {
     query: Query,
   ): Promise<CompatibilityVerdict> {
     const path = `/compatibility${versionsPath(subject, version)}${queryText({ ...query, verbose: true })}`
-    const verdict = await this.#request<{ is_compatible: boolean; messages?: string[] }>(
+    const verdict = await this.#transport.request<{ is_compatible: boolean; messages?: string[] }>(
       'POST',
       path,
       schema,
@@ -94,11 +81,11 @@ export class RemoteSchemas {
   }
 
   deleteVersion(subject: string, version: Version, query: Query): Promise<number> {
-    return this.#request('DELETE', `${versionsPath(subject, version)}${queryText(query)}`)
+    return this.#transport.request('DELETE', `${versionsPath(subject, version)}${queryText(query)}`)
   }
 
   deleteSubject(subject: string, query: Query): Promise<readonly number[]> {
-    return this.#request('DELETE', `${subjectPath(subject)}${queryText(query)}`)
+    return this.#transport.request('DELETE', `${subjectPath(subject)}${queryText(query)}`)
   }
 
   /** Resolves the references, dependencies first. */
@@ -118,34 +105,7 @@ export class RemoteSchemas {
   }
 
   async #schema(path: string): Promise<SubjectSchema> {
-    return { ...BY_DEFAULT, ...(await this.#request<SubjectSchema>('GET', path)) }
-  }
-
-  /** @throws RegistryError with the registry's error, or with status 503 if it is unreachable */
-  async #request<T>(method: string, path: string, body?: object): Promise<T> {
-    let response: Response
-    try {
-      response = await fetch(`${this.#url}${path}`, {
-        method,
-        headers: { ...this.#headers, ...(body && { 'content-type': MEDIA_TYPE }) },
-        ...(body && { body: JSON.stringify(body) }),
-      })
-    } catch (error) {
-      const { cause = error } = error as Error
-      const reason = (cause as NodeJS.ErrnoException).code ?? (cause as Error).message
-      throw new RegistryError(
-        503,
-        503,
-        `cannot reach the schema registry at ${this.#url}: ${reason}`,
-        { cause },
-      )
-    }
-    const result: unknown = await response.json().catch(() => undefined)
-    if (response.ok && result != null) return result as T
-    if (response.ok) throw new RegistryError(502, 502, `${this.#url} is not a schema registry`)
-    const { error_code: code = response.status, message = `status ${response.status}` } = (result ??
-      {}) as ErrorBody
-    throw new RegistryError(response.status, code, `${this.#url} responded: ${message}`)
+    return { ...BY_DEFAULT, ...(await this.#transport.request<SubjectSchema>('GET', path)) }
   }
 }
 

@@ -51,6 +51,6 @@ t.test('records are decoded with their schemas from any registry', async (t) => 
     {},
   ])
   t.notOk('decodedValue' in records[2])
-  await broker.faults.error('GET /schemas/**', 503).ready
+  await broker.faults.error('GET /schemas/**', 403).ready
   await t.rejects(printRecords('--schema-registry', url), { message: /responded: Injected fault/ })
 })
