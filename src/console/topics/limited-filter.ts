@@ -31,12 +31,13 @@ export function limitedFilter(
       `The filter exceeds the limit of ${MAX_CONDITIONS} conditions, or ${MAX_SIZE} characters and repetitions. ${ADVICE}`,
     )
   }
-  const filter = recordFilter(conditions, mismatches)
+  let filter = recordFilter(conditions, mismatches)
   return (record, decoded) => {
     const bytes = contentBytes(record) + (decoded?.key?.length ?? 0) + (decoded?.value?.length ?? 0)
     if (bytes * size < SMALL_EFFORT) return filter(record, decoded)
     let isMatch = false
-    const test = (): void => {
+    const test = (isRetry: boolean): void => {
+      if (isRetry) filter = recordFilter(conditions, mismatches)
       isMatch = filter(record, decoded)
     }
     try {

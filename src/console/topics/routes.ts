@@ -36,6 +36,7 @@ import type { ConsoleContext } from '../context.js'
 import { groupsOfTopic } from '../groups/overview.js'
 import { ReassignmentProbe } from '../reassignment-probe.js'
 import { deserialize, filteredParts, plainRecordTest, withDeserialized } from './deserializers.js'
+import { requireHeapForExport } from './export-limit.js'
 import { importRoutes } from './import-route.js'
 import { limitedFilter } from './limited-filter.js'
 import {
@@ -298,9 +299,9 @@ const recordRoutes = (): readonly Route<ConsoleContext>[] => [
       const { rows, after, ends, looked, untested } = page
       const collector = new SchemaCollector(context.schemas, query.topic)
       const { length: partitionCount } = await partitionsOf(brokers, query.topic)
-      const exported = await new WorkBudget(MAX_ROWS).map(rows, ({ stored }) =>
-        exportedLine(stored),
-      )
+      const records = rows.map(({ stored }) => stored)
+      requireHeapForExport(query.topic, records)
+      const exported = await new WorkBudget(MAX_ROWS).map(records, exportedLine)
       const lines = await exportText(exported, collector, partitionCount)
       const { warnings } = collector
       if (rows.some(({ isUncommitted }) => isUncommitted)) warnings.push(UNCOMMITTED_WARNING)

@@ -17,6 +17,8 @@ type WorkerThreads = typeof import('node:worker_threads')
 const MAX_THREADS = 4
 /** A thread exits after it has been idle for this long. */
 const IDLE_MS = 10_000
+/** A job's time is counted in steps, so that a pause of the process costs it at most one. */
+const TIMEOUT_STEP_MS = 1000
 const MAX_WAITING = 1024
 
 export interface ThreadExecutorOptions {
@@ -169,12 +171,18 @@ export class ThreadExecutor implements Executor {
     const { pending } = thread
     const maxJobMs = this.#options.maxJobMs + (pending?.job.extraMs?.(pending.input) ?? 0)
     if (maxJobMs === Infinity) return
-    thread.timer = setTimeout(() => {
+    const countDown = (leftMs: number): void => {
+      if (leftMs > 0) {
+        const stepMs = Math.min(leftMs, TIMEOUT_STEP_MS)
+        thread.timer = setTimeout(() => countDown(leftMs - stepMs), stepMs)
+        return
+      }
       const { reject } = thread.pending!
       this.#terminate(thread)
       reject(new JobTimeoutError(maxJobMs))
       this.#drainQueue()
-    }, maxJobMs)
+    }
+    countDown(maxJobMs)
   }
 
   #markIdle(thread: Thread): void {

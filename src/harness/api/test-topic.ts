@@ -87,7 +87,12 @@ export class TestTopic extends InspectedTopic implements TestedTopic {
     return decodeRecords({ schemas: () => schemas.get(), logger }, this.name, records)
   }
 
-  async produce(...records: readonly (RecordSeed | string)[]): Promise<void> {
+  produce(...records: readonly (RecordSeed | string)[]): Promise<void> {
+    return this.produceAll(records)
+  }
+
+  /** Produces a list, which can be too long to pass as arguments. */
+  async produceAll(records: readonly (RecordSeed | string)[]): Promise<void> {
     const seeds = records.map((each) => (typeof each === 'string' ? { value: each } : each))
     for (const [i, seed] of seeds.entries()) checkRecord(`records[${i}]`, seed)
     const { usable, nowMs } = this.options

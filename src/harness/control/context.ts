@@ -12,10 +12,11 @@ import type { Recording } from '../../traffic/capture/recording.js'
 import type { RestoreResult } from '../api/broker-content.js'
 import type { IsolatedBrokers } from '../api/isolated-brokers.js'
 import type { ProcessingWaits } from '../api/processing-waits.js'
-import type { ResetOptions, RunningBrokers } from '../api/running-broker.js'
+import type { ResetOptions, RunningBrokers, TopicSchemas } from '../api/running-broker.js'
 import type { RunningCluster } from '../api/running-cluster.js'
 import type { TestGroup, TestShareGroup } from '../api/test-groups.js'
 import type { TestScopes } from '../api/test-scopes.js'
+import type { TestTopic } from '../api/test-topic.js'
 import type { UsageChecks } from '../checks/usage-checks.js'
 import type { ClusterParts } from '../cluster/cluster-parts.js'
 import type { BrokerNode } from '../nodes/broker-node.js'
@@ -24,7 +25,8 @@ import type { BrokerSnapshot } from '../snapshot/snapshot.js'
 
 /** The controlled broker or cluster, with the internals that the control API and the console need. */
 export interface ControlContext {
-  readonly broker: Omit<RunningBrokers, 'group' | 'shareGroup'> & {
+  readonly broker: Omit<RunningBrokers, 'topic' | 'group' | 'shareGroup'> & {
+    topic(name: string, schemas?: TopicSchemas): TestTopic
     group(groupId: string): TestGroup
     shareGroup(groupId: string): TestShareGroup
   }

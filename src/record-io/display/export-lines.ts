@@ -1,4 +1,5 @@
 /** Writes the lines of an export. */
+import { jsonFitsHeap } from '../../env/process/json-memory.js'
 import { isUtf8 } from '../../env/values.js'
 import { CompressionType, compressionType } from '../../protocol/records/index.js'
 import { parseJson } from '../../util/json.js'
@@ -77,7 +78,8 @@ function seedValue(bytes: Buffer | null): SeedValue {
   if (bytes === null) return null
   if (!isUtf8(bytes)) return { base64: bytes.toString('base64') }
   const text = bytes.toString('utf8')
-  if (!/^[{[]/.test(text)) return text
+  // The text is parsed twice below.
+  if (!/^[{[]/.test(text) || !jsonFitsHeap(text, 2)) return text
   try {
     const json = JSON.parse(text)
     // Only a long text can exceed the reader's nesting limit.

@@ -24,29 +24,37 @@ export interface PayloadWork extends DataWork {
 
 /** @throws Error if the payload does not match the schema */
 type Check = (data: Buffer) => void
+type Compile = (source: SchemaSource) => Check
 
 /** Jackson's limit, which Confluent's Java clients use. */
 const JSON_OPTIONS = { maxNumberLength: 1000 }
 
-const CHECKS: Readonly<Record<SchemaType, (source: SchemaSource) => Promise<Check>>> = {
-  AVRO: async (source) => {
+/** Each compiler is loaded on first use. */
+const COMPILERS: Readonly<Record<SchemaType, () => Promise<Compile>>> = {
+  AVRO: async () => {
     const { avro } = await import('../avro/index.js')
-    return avro.validator(source)
+    return (source) => avro.validator(source)
   },
-  JSON: async (source) => {
-    const validator = (await import('../json/index.js')).json.validator(source)
-    return (data) => {
-      if (!isUtf8(data)) throw new Error('the JSON text is not valid UTF-8')
-      const text = data.toString()
-      requireHeapForJson(text)
-      validator.validate(parseJson(text, JSON_OPTIONS), text.length)
+  JSON: async () => {
+    const { json } = await import('../json/index.js')
+    return (source) => {
+      const validator = json.validator(source)
+      return (data) => {
+        if (!isUtf8(data)) throw new Error('the JSON text is not valid UTF-8')
+        const text = data.toString()
+        requireHeapForJson(text)
+        validator.validate(parseJson(text, JSON_OPTIONS), text.length)
+      }
     }
   },
-  PROTOBUF: async (source) => {
-    const validate = (await import('../protobuf/index.js')).protobuf.validator(source)
-    return (data) => {
-      const [path, end] = messagePath(data)
-      validate(path, data.subarray(end))
+  PROTOBUF: async () => {
+    const { protobuf } = await import('../protobuf/index.js')
+    return (source) => {
+      const validate = protobuf.validator(source)
+      return (data) => {
+        const [path, end] = messagePath(data)
+        validate(path, data.subarray(end))
+      }
     }
   },
 }
@@ -58,11 +66,16 @@ const CHECK_WEIGHT = 64 * 1024
 
 let cache = new TextCache<Check>(MAX_CACHED_LENGTH)
 
-async function checkFor(type: SchemaType, source: SchemaSource): Promise<Check> {
+/** Discards the cached checks, because an interrupted one may be in an inconsistent state. */
+function clearCache(): void {
+  cache = new TextCache(MAX_CACHED_LENGTH)
+}
+
+function checkFor(type: SchemaType, source: SchemaSource, compile: Compile): Check {
   const key = JSON.stringify([type, source])
   let check = cache.get(key)
   if (check === undefined) {
-    check = await CHECKS[type](source)
+    check = compile(source)
     cache.set(key, check, CHECK_WEIGHT)
   }
   return check
@@ -72,11 +85,17 @@ async function checkFor(type: SchemaType, source: SchemaSource): Promise<Check> 
 export const payloadJob: Job<PayloadWork, { readonly problems: readonly PayloadProblem[] }> = {
   name: 'schema-payloads',
   run: async ({ type, source, data, ends, timeoutMs }) => {
-    const check = await checkFor(type, source)
+    const compile = await COMPILERS[type]()
+    let check = checkFor(type, source, compile)
     const problems: PayloadProblem[] = []
     let index = 0
-    finishesWithin(timeoutMs, () => {
-      for (; index < ends.length; index++) {
+    finishesWithin(timeoutMs, (isRetry) => {
+      if (isRetry) {
+        clearCache()
+        check = checkFor(type, source, compile)
+        problems.length = 0
+      }
+      for (index = 0; index < ends.length; index++) {
         try {
           check(data.subarray(ends[index - 1] ?? 0, ends[index]))
         } catch (error) {
@@ -85,8 +104,7 @@ export const payloadJob: Job<PayloadWork, { readonly problems: readonly PayloadP
       }
     })
     if (index < ends.length) {
-      // The interrupted check may be in an inconsistent state.
-      cache = new TextCache(MAX_CACHED_LENGTH)
+      clearCache()
       const hint =
         type === 'JSON' ? '; a pattern with nested repetition can take exponential time' : ''
       const problem = `validation timed out after ${timeoutMs} ms${hint}`

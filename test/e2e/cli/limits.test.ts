@@ -9,6 +9,7 @@ import { ErrorCode } from '../../../src/protocol/errors.js'
 import { buildBatch, CompressionType } from '../../../src/protocol/records/index.js'
 import type { ProduceResponse } from '../../../src/protocol/schema/produce.js'
 import { framed } from '../../../src/schema-registry/decoding/framing.js'
+import { skipOnWindows } from '../../support/platform.js'
 import { request, Samsa } from '../../support/samsa-command.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
@@ -326,4 +327,42 @@ besideClient('only the heap limits the size of a validated JSON record', async (
     errorCode: ErrorCode.INVALID_RECORD,
     errorMessage: /heap/,
   })
+})
+
+besideClient('a list can have more records than a call can have arguments', async (t) => {
+  const records = Array(150_000).fill({ value: 'a' })
+  t.match(
+    await call(`${control}/topics/long-list/records`, { records }),
+    /^200 {"produced":150000}/,
+  )
+})
+
+besideClient('a record that expands in an export does not exhaust the heap', async (t) => {
+  const exported = async (topic: string, value: Buffer): Promise<string> => {
+    await filledTopic(topic, [value])
+    return call(`${api}/topics/${topic}/export`, { at: { edge: 'oldest' } })
+  }
+  t.match(await exported('escaped', Buffer.alloc(63 * MIB, 1)), /^413 .*escaped-0.*samsa export/)
+  t.match(await exported('parsed', Buffer.from(objects(10 * MIB))), /^200 /)
+})
+
+t.test('a pause does not time out a validation', skipOnWindows('it needs SIGSTOP'), async (t) => {
+  // The first alternative backtracks, so that the broker spends most of its time in validation.
+  const produceSlowly = await validatedTopic('paused', { pattern: '^(?:(?=a)(a+)+b|a+)$' })
+  const errorCodes: number[] = []
+  let hasResumed = false
+  const producer = async (): Promise<void> => {
+    while (!hasResumed) errorCodes.push((await produceSlowly(`"${'a'.repeat(23)}"`)).errorCode)
+  }
+  const pause = async (): Promise<void> => {
+    await until(() => errorCodes.length > 1, 'the first records')
+    await delay(PRODUCE_INTERVAL_MS)
+    process.kill(broker.pid, 'SIGSTOP')
+    // Longer than the time limit of a small batch.
+    await delay(5500)
+    process.kill(broker.pid, 'SIGCONT')
+    hasResumed = true
+  }
+  await Promise.all([producer(), pause()])
+  t.same([...new Set(errorCodes)], [ErrorCode.NONE])
 })

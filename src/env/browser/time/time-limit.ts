@@ -2,6 +2,6 @@ import type * as Node from '../../time/time-limit.js'
 
 /** A page cannot interrupt its own code. */
 export const finishesWithin: typeof Node.finishesWithin = (_timeoutMs, work) => {
-  work()
+  work(false)
   return true
 }

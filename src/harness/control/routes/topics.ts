@@ -110,7 +110,7 @@ export const topicRoutes = (): readonly Route<ControlContext>[] => [
       const records = body.records as readonly RecordSeed[]
       const { keySchema, valueSchema } = body
       const topic = context.broker.topic(params.name!, { keySchema, valueSchema })
-      await withBadRequestErrors(() => topic.produce(...records))
+      await withBadRequestErrors(() => topic.produceAll(records))
       return { produced: records.length }
     },
   }),
