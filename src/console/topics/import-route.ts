@@ -1,7 +1,17 @@
 import { yieldToEventLoop } from '../../env/time/scheduler.js'
 import { badRequest, withBadRequestErrors } from '../../http/http-error.js'
 import { type Route, route } from '../../http/route.js'
-import { anyObject, flag, integer, list, mapOf, type Of, object, text } from '../../http/schema.js'
+import {
+  anyObject,
+  either,
+  flag,
+  integer,
+  list,
+  mapOf,
+  type Of,
+  object,
+  text,
+} from '../../http/schema.js'
 import { parseJsonLines } from '../../record-io/json/json-lines.js'
 import { MIB, UPLOAD_LIMITS } from '../../record-io/read/read-limits.js'
 import { type FileOptions, recordFile } from '../../record-io/read/record-file.js'
@@ -52,7 +62,7 @@ const FileRequest = object(
     dryRun: flag(),
     partitionByKey: flag(),
     resume: text(),
-    options: mapOf(text()),
+    options: mapOf(either(text(), integer())),
     valueSubject: text(),
   },
 )

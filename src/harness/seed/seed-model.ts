@@ -51,6 +51,7 @@ const dataFileFields = {
       return [name, values === undefined ? text(ROW_OPTION) : oneOf(values, ROW_OPTION)]
     }),
   ),
+  startLine: either(integer(undefined, 1), text(), ROW_OPTION),
   columns: either(text(), list(text()), ROW_OPTION),
 }
 

@@ -98,7 +98,8 @@ export function checkTopic(at: string, value: unknown, fields = TOPIC_FIELDS): v
   if (texts.nullMarker === null) throw new TypeError(`${at}.nullMarker must be in quotes`)
   for (const [name, text] of Object.entries(texts)) {
     const kind = name.endsWith('Schema') ? 'a subject name' : 'a string'
-    if (name !== 'columns' && text !== undefined && typeof text !== 'string')
+    const mustBeText = name !== 'columns' && name !== 'startLine'
+    if (mustBeText && text !== undefined && typeof text !== 'string')
       throw new TypeError(`${at}.${name} must be ${kind}`)
   }
   checkRowOptions(texts, (name) => `${at}.${name}`)

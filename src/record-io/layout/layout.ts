@@ -8,6 +8,7 @@ import {
   type Reading,
   ReadingError,
   type RowOptions,
+  startLineOf,
   TABLE_OPTIONS,
   withTabs,
 } from '../read/row-options.js'
@@ -97,7 +98,7 @@ async function textLayout(
   given: RowOptions,
   doubt: Doubt,
 ): Promise<Layout> {
-  const sample = await sampleOf(content)
+  const sample = await sampleOf(content, startLineOf(given))
   const extension = /\.(\w+?)(?:\.gz)?$/.exec(name.toLowerCase())?.[1] ?? ''
   const options = given.format ? given : { ...given, ...formatOf(sample, extension, given) }
   const { format, keySeparator } = options

@@ -1,4 +1,5 @@
 import { LINE_END, textChunks } from '../../util/text.js'
+import { fromLine } from '../read/delimited-text.js'
 import type { OpenedContent } from '../read/file-content.js'
 import type { ReadLimits } from '../read/read-limits.js'
 
@@ -16,11 +17,14 @@ export interface Sample {
   readonly limits: ReadLimits
 }
 
-export async function sampleOf({ chunks, limits }: OpenedContent): Promise<Sample> {
+export async function sampleOf(
+  { chunks, limits }: OpenedContent,
+  startLine: number,
+): Promise<Sample> {
   let text = ''
   let isWholeFile = true
   let hasLine = false
-  for await (const chunk of textChunks(chunks())) {
+  for await (const chunk of fromLine(textChunks(chunks()), startLine)) {
     isWholeFile = chunk === '' || text.length < (hasLine ? SAMPLE_LENGTH : MAX_SAMPLE_LENGTH)
     if (!isWholeFile) break
     text += chunk

@@ -1,5 +1,12 @@
 /** Detects the delimiter, the header row and the kind of rows of CSV and TSV. */
-import { DELIMITER_LINE, defaultNames, isBlank, RowSplitter } from '../read/delimited-text.js'
+import { LINE_END } from '../../util/text.js'
+import {
+  caseMatcher,
+  DELIMITER_LINE,
+  defaultNames,
+  isBlank,
+  RowSplitter,
+} from '../read/delimited-text.js'
 import { areEventFields } from '../read/events.js'
 import {
   AS_LINES,
@@ -7,6 +14,7 @@ import {
   type Reading,
   ReadingError,
   type RowOptions,
+  startLineOf,
   withTabs,
 } from '../read/row-options.js'
 import { judgeFirstRow } from './first-row.js'
@@ -19,6 +27,10 @@ const RECORD_COLUMN = /^(|topic|partition|key|value|timestamp|header\..*)$/i
 
 /** A suggestion lists the default names of this many columns, for the user to edit. */
 const MAX_LISTED_COLUMNS = 12
+
+/** The number of lines that are searched for a header row. */
+const MAX_HEADER_LINE = 50
+const COMMENT = /^\s*(#+|\/\/) /
 
 const asData = (first: readonly string[], options: RowOptions = {}): Reading => ({
   action: 'load every row as a JSON object',
@@ -43,6 +55,13 @@ export interface TableLayout extends RowOptions {
 
 /** Completes the options of a table. @throws ReadingError */
 export function tableLayout(sample: Sample, given: RowOptions, doubt: Doubt): TableLayout {
+  const startLine = lateHeaderLine(sample, given)
+  if (startLine !== undefined) {
+    doubt(`the header row appears to be on line ${startLine}`, {
+      action: 'skip the lines before it',
+      options: { startLine },
+    })
+  }
   const delimiter = given.delimiter ? withTabs(given.delimiter) : delimiterOf(sample, given, doubt)
   const columns =
     typeof given.columns === 'string'
@@ -59,6 +78,38 @@ export function tableLayout(sample: Sample, given: RowOptions, doubt: Doubt): Ta
     hasPadding: columns || firstRow === 'data' ? hasPadding(sample, delimiter) : undefined,
     rows: given.rows ?? (isEvent ? 'events' : kindOfRecords(names, doubt)),
   }
+}
+
+/** Returns the line of a header row that follows a title or comments. */
+function lateHeaderLine(sample: Sample, given: RowOptions): number | undefined {
+  const firstRow = given.firstRow ?? (given.columns ? 'data' : 'header')
+  if (given.startLine !== undefined || firstRow === 'data') return undefined
+  const known = given.delimiter ? [withTabs(given.delimiter)] : fittingDelimiters(sample, given)
+  const lines = sample.text.replace(DELIMITER_LINE, '$1').split(LINE_END)
+  for (const delimiter of known.length > 0 ? known : DELIMITERS) {
+    const index = firstWidestLine(lines.slice(0, MAX_HEADER_LINE), delimiter)
+    const hasTitle = lines.slice(0, index).some((line) => widthOf(line, delimiter) > 0)
+    if (!hasTitle) continue
+    const table = { ...sample, text: lines.slice(index).join('\n') }
+    if (!splitsEvenly(table, { ...given, delimiter })) continue
+    const [first = [], ...rest] = cellsOf(table, { ...given, delimiter })
+    if (rest.length === 0) continue
+    if (hasKnownNames(first, given) || judgeFirstRow(first, rest) === 'header') return index + 1
+  }
+  return undefined
+}
+
+function firstWidestLine(lines: readonly string[], delimiter: string): number {
+  const widths = lines.map((line) => (COMMENT.test(line) ? 0 : widthOf(line, delimiter)))
+  return widths.indexOf(Math.max(...widths))
+}
+
+/** Counts the cells of a line, without the empty ones that a spreadsheet adds after a title. */
+function widthOf(line: string, delimiter: string): number {
+  const cells = line
+    .replace(/"[^"]*"/g, (quoted) => (quoted === '""' ? '' : 'text'))
+    .split(delimiter)
+  return cells.findLastIndex((cell) => cell.trim() !== '') + 1
 }
 
 function hasPadding({ lines }: Sample, delimiter: string): boolean {
@@ -96,10 +147,15 @@ export function tableReadings(sample: Sample): { readings: Reading[]; isLikely: 
 const areRecordColumns = (names: readonly string[]): boolean =>
   names.every((name) => RECORD_COLUMN.test(name))
 
+function hasKnownNames(row: readonly string[], { keyField, timestampField }: RowOptions): boolean {
+  const isColumn = (field: string | undefined): boolean =>
+    field !== undefined && row.includes(caseMatcher(row)(field))
+  return isColumn(keyField) || isColumn(timestampField) || areRecordColumns(row)
+}
+
 function requireHeader(sample: Sample, options: RowOptions, doubt: Doubt): 'header' {
   const [first = [], ...rest] = cellsOf(sample, options)
-  const isNamed = first.some((name) => name === options.keyField || name === options.timestampField)
-  if (isNamed || areRecordColumns(first)) return 'header'
+  if (hasKnownNames(first, options)) return 'header'
   const keyed = first.length <= 2 ? keyedReadings(sample.lines) : []
   const isKeyed =
     first.length === 1 && rest.length > 0 && keyed.length > 0 && !/^[\w -]+$/.test(first[0]!)
@@ -155,24 +211,31 @@ function commonestDelimiter(header: string, fallback: string): string {
   )
 }
 
-/** Returns the delimiters that split every row into the same number of cells, at least two of them filled. */
 const fittingDelimiters = (sample: Sample, { quoting }: RowOptions): string[] =>
-  DELIMITERS.filter((delimiter) => {
-    try {
-      const [first = [], ...rest] = cellsOf(sample, { delimiter, quoting })
-      return first.filter(Boolean).length > 1 && rest.every((row) => row.length === first.length)
-    } catch (error) {
-      if (error instanceof TypeError) return false
-      throw error
-    }
-  })
+  DELIMITERS.filter((delimiter) => splitsEvenly(sample, { delimiter, quoting }))
+
+/** Tests whether all rows have the same number of cells, and the first has at least two filled ones. */
+function splitsEvenly(sample: Sample, options: RowOptions): boolean {
+  try {
+    const [first = [], ...rest] = cellsOf(sample, options)
+    return first.filter(Boolean).length > 1 && rest.every((row) => row.length === first.length)
+  } catch (error) {
+    if (error instanceof TypeError) return false
+    throw error
+  }
+}
 
 /** @throws TypeError for a misplaced quote */
 function cellsOf(
   { text, isWholeFile, limits }: Sample,
   options: RowOptions,
 ): (readonly string[])[] {
-  const splitter = new RowSplitter(options.delimiter!, options.quoting !== 'none', limits)
+  const splitter = new RowSplitter(
+    options.delimiter!,
+    options.quoting !== 'none',
+    limits,
+    startLineOf(options),
+  )
   const rows = splitter.split(text.replace(DELIMITER_LINE, '$1'), isWholeFile)
   return rows
     .filter((row) => !isBlank(row))

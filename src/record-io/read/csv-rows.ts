@@ -3,12 +3,20 @@ import { LINE_END, textChunks } from '../../util/text.js'
 import type { TableLayout } from '../layout/table-layout.js'
 import { checkRecord, type RecordSeed } from '../values/record-seed.js'
 import { type PreparedRecord, prepareRecord } from '../write/produce-records.js'
-import { DELIMITER_LINE, defaultNames, isBlank, type Row, RowSplitter } from './delimited-text.js'
+import {
+  caseMatcher,
+  DELIMITER_LINE,
+  defaultNames,
+  fromLine,
+  isBlank,
+  type Row,
+  RowSplitter,
+} from './delimited-text.js'
 import { EventConverter } from './events.js'
 import type { OpenedContent } from './file-content.js'
 import { MIB, requireFileSize } from './read-limits.js'
 import { MaybeEventsError, type SourceRecord, type TopicOf } from './record-source.js'
-import { AS_LINES, type Doubt, ReadingError, type RowOptions } from './row-options.js'
+import { AS_LINES, type Doubt, ReadingError, type RowOptions, startLineOf } from './row-options.js'
 import { TimestampColumn } from './timestamp-column.js'
 
 /** Matches the characters that JSON escapes. */
@@ -127,7 +135,12 @@ function eventParser(header: Row, topic: string, options: TableLayout): RowParse
   // Spaces are data (RFC 4180), unless the header row shows that they are layout.
   const isPadded = header.untrimmed.some((name, i) => name !== names[i])
   const warnings = options.hasPadding ? [PADDING_WARNING] : undefined
-  const events = new EventConverter(options)
+  const columnFor = caseMatcher(names)
+  const events = new EventConverter({
+    ...options,
+    keyField: options.keyField && columnFor(options.keyField),
+    timestampField: options.timestampField && columnFor(options.timestampField),
+  })
   const named = [...names.keys()].filter((i) => names[i] !== '')
   const unnamed = [...names.keys()].filter((i) => i > 0 && names[i] === '')
   const plain = rowFormat(names, named)
@@ -169,11 +182,17 @@ function rowFormat(names: readonly string[], columns: readonly number[]) {
 
 async function* rowsOf(
   { chunks, limits }: OpenedContent,
-  { delimiter, quoting }: RowOptions,
+  options: RowOptions,
 ): AsyncGenerator<readonly Row[]> {
-  const splitter = new RowSplitter(delimiter!, quoting !== 'none', limits)
+  const startLine = startLineOf(options)
+  const splitter = new RowSplitter(
+    options.delimiter!,
+    options.quoting !== 'none',
+    limits,
+    startLine,
+  )
   let isFirst = true
-  for await (const chunk of textChunks(chunks())) {
+  for await (const chunk of fromLine(textChunks(chunks()), startLine)) {
     yield splitter.split(isFirst ? chunk.replace(DELIMITER_LINE, '$1') : chunk, false)
     isFirst = false
   }

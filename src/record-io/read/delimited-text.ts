@@ -28,6 +28,42 @@ export interface Row {
 export const defaultNames = (cells: readonly string[]): string[] =>
   cells.map((_, i) => `column${i + 1}`)
 
+/** Returns a function that replaces a name by the only candidate that equals it apart from letter case. */
+export function caseMatcher(candidates: readonly string[]): (name: string) => string {
+  const unique = new Map<string, string | undefined>()
+  for (const candidate of candidates) {
+    const lower = candidate.toLowerCase()
+    unique.set(lower, unique.has(lower) ? undefined : candidate)
+  }
+  return (name) => unique.get(name.toLowerCase()) ?? name
+}
+
+/** Skips the text before a 1-based line. @throws TypeError if the text ends before it */
+export async function* fromLine(
+  chunks: AsyncIterable<string>,
+  startLine: number,
+): AsyncGenerator<string> {
+  let line = 1
+  let hasStarted = startLine === 1
+  let followsReturn = false
+  for await (const chunk of chunks) {
+    if (hasStarted) {
+      yield chunk
+      continue
+    }
+    for (let at = 0; at < chunk.length && !hasStarted; at++) {
+      const code = chunk.charCodeAt(at)
+      const endsCrlf = followsReturn && code === LINE_FEED
+      followsReturn = code === CARRIAGE_RETURN
+      if (endsCrlf) continue
+      hasStarted = line === startLine
+      if (hasStarted) yield chunk.slice(at)
+      else if (followsReturn || code === LINE_FEED) line++
+    }
+  }
+  if (!hasStarted) throw new TypeError(`the file ends before the start line ${startLine}`)
+}
+
 export const isBlank = ({ cells }: Row): boolean => cells.every((cell) => cell.trim() === '')
 
 /**
@@ -37,7 +73,7 @@ export const isBlank = ({ cells }: Row): boolean => cells.every((cell) => cell.t
 export class RowSplitter {
   #text = ''
   #at = 0
-  #line = 1
+  #line: number
   /** An incomplete row is parsed again when it has doubled in length, which keeps the cost linear. */
   #retryLength = 0
   readonly #unquoted: RegExp
@@ -47,7 +83,9 @@ export class RowSplitter {
     private readonly delimiter: string,
     private readonly hasQuoting: boolean,
     private readonly limits = DEFAULT_LIMITS,
+    startLine = 1,
   ) {
+    this.#line = startLine
     const escaped = `\\u${delimiter.charCodeAt(0).toString(16).padStart(4, '0')}`
     this.#unquoted = new RegExp(`[^${escaped}\\r\\n]*`, 'y')
     this.#blanks = new RegExp(`[^\\S${escaped}\\r\\n]*`, 'y')

@@ -53,7 +53,10 @@ export function recordFile(
     `To ${reading.action}, ${options.advise(reading.options)}`
   /** The first warning for each alternative. */
   const warnings = new Map<string, string>()
+  /** A title that is read as the header row causes errors whose own advice would not help. */
+  let lateHeader: ReadingError | undefined
   const doubt: Doubt = (problem, alternative, choices) => {
+    if (alternative.options.startLine) lateHeader = new ReadingError(problem, [alternative])
     if (choices && !options.acceptsAmbiguity) throw new ReadingError(problem, choices)
     if (warnings.has(alternative.action)) return
     warnings.set(alternative.action, `${problem}. ${adviceFor(alternative)}`)
@@ -78,6 +81,10 @@ export function recordFile(
     } catch (error) {
       if (error instanceof SizeLimitError)
         throw withAdvice(await explainLimit(error, content, options), adviceFor)
+      if (lateHeader !== undefined && error instanceof TypeError) {
+        const problem = `${error.message}; ${lateHeader.problem}`
+        throw withAdvice(new ReadingError(problem, lateHeader.readings), adviceFor)
+      }
       const isGuess = error instanceof MaybeEventsError && options.rows === undefined
       throw withAdvice(isGuess ? new ReadingError(error.message, [AS_EVENTS]) : error, adviceFor)
     }

@@ -14,6 +14,8 @@ export interface RowOptions {
   readonly delimiter?: string | undefined
   /** Whether quotes can enclose a cell (`csv`, the default), or are always text (`none`). */
   readonly quoting?: 'csv' | 'none' | undefined
+  /** The number of the line on which a table starts, after a title or comments (default: 1). */
+  readonly startLine?: number | string | undefined
   /** The meaning of a table's first row (default: `data` with `columns`, otherwise detected). */
   readonly firstRow?: 'header' | 'data' | undefined
   /** The names of a table's columns, as a list or separated by commas. */
@@ -33,7 +35,7 @@ export interface RowOptions {
 
 type Name = keyof RowOptions
 
-export const TABLE_OPTIONS = ['delimiter', 'quoting', 'firstRow', 'columns'] as const
+export const TABLE_OPTIONS = ['delimiter', 'quoting', 'startLine', 'firstRow', 'columns'] as const
 export const ROW_OPTIONS = [
   'format',
   'arrayField',
@@ -53,6 +55,8 @@ export const OPTION_VALUES: Partial<Record<Name, readonly string[]>> = {
   rows: ['events', 'records'],
   timestampUnit: ['s', 'ms', 'us', 'ns', 'date'],
 }
+
+export const startLineOf = ({ startLine = 1 }: RowOptions): number => Number(startLine)
 
 /** Converts `\t`, because a tab is hard to type in a shell or a form. */
 export const withTabs = (text: string): string => text.replaceAll('\\t', '\t')
@@ -94,6 +98,10 @@ export function checkRowOptions(options: RowOptions, nameOf: (option: string) =>
 function expectation(name: Name, value: unknown): string | undefined {
   if (name === 'columns' && Array.isArray(value)) {
     return value.every((each) => typeof each === 'string') ? undefined : 'a list of strings'
+  }
+  if (name === 'startLine') {
+    const isValid = typeof value !== 'object' && /^[1-9]\d*$/.test(String(value))
+    return isValid ? undefined : 'an integer of at least 1'
   }
   if (typeof value !== 'string') return 'a string'
   const valid = OPTION_VALUES[name]

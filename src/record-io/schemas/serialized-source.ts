@@ -1,8 +1,9 @@
 import { isUtf8 } from '../../env/values.js'
 import type { SubjectSchema } from '../../schema-registry/model.js'
 import type { RecordSource, SourceRecord } from '../read/record-source.js'
+import { schemaFields } from './field-types.js'
 import { InvalidValueError, type SchemaSerializer } from './schema-serializer.js'
-import { rowConverter } from './typed-cells.js'
+import { RowConverter } from './typed-cells.js'
 
 const CHUNKS_AHEAD = 1
 
@@ -12,25 +13,30 @@ export function serializedSource(
   serializer: SchemaSerializer<Pick<SubjectSchema, 'id' | 'schemaType'>>,
 ): RecordSource {
   return async function* () {
-    const convert = await rowConverter(
+    const fields = await schemaFields(
       serializer.schema.schemaType,
       serializer.source,
       serializer.message,
     )
+    const rows = new RowConverter(fields)
     const serialize = async (chunk: readonly SourceRecord[]): Promise<SourceRecord[]> => {
       const present = chunk.filter(({ record }) => record.value !== null)
+      const doubts = new Set(
+        chunk.filter((each) => each.warnings).flatMap((each) => each.warnings!),
+      )
+      const warnings = [...doubts]
+      const warn = (warning: string): void => void warnings.push(warning)
       const texts = present.map(({ at, cells, record: { value } }) => {
         if (!isUtf8(value!)) throw new TypeError(`${at}.value is binary data, not JSON`)
-        return cells ? convert(cells()) : value!.toString()
+        return cells ? rows.convert(at, cells(), warn) : value!.toString()
       })
-      const warnings = [
-        ...new Set(chunk.filter((each) => each.warnings).flatMap((each) => each.warnings!)),
-      ]
       const values = await serializer
-        .serialize(texts, (index, warning) => warnings.push(`${present[index]!.at}: ${warning}`))
+        .serialize(texts, (index, warning) => warn(`${present[index]!.at}: ${warning}`))
         .catch((error: unknown) => {
           if (!(error instanceof InvalidValueError)) throw error
-          throw new TypeError(`${present[error.index]?.at}: ${error.message}`, { cause: error })
+          // A doubt about how the file is read often explains the mismatch.
+          const sentences = [`${present[error.index]?.at}: ${error.message}`, ...doubts]
+          throw new TypeError(sentences.join('. Note: '), { cause: error })
         })
       let next = 0
       return chunk.map((each, i) => {

@@ -1,46 +1,116 @@
 /** Converts CSV cells to the types of a schema's fields. */
-import type { SchemaSource } from '../../schema-registry/format.js'
-import type { SchemaType } from '../../schema-registry/model.js'
+import { unitNanos } from '../../schema-registry/decoding/typed-json.js'
+import { NANOS_PER_MS } from '../../util/iso-8601.js'
 import { type Json, JsonNumber, parseJson, printJson } from '../../util/json.js'
+import { caseMatcher } from '../read/delimited-text.js'
 import { EXACT_JSON } from '../values/exact-records.js'
-
-/** The types that each field accepts. Only the names `string`, `date` and `null` are significant. */
-type FieldTypes = ReadonlyMap<string, readonly string[]>
+import { FormattedNumbers } from '../values/formatted-numbers.js'
+import { isoDateTime } from '../values/timestamp.js'
+import type { SchemaFields } from './field-types.js'
 
 const NUMBER = /^(?:\+|(-))?(?=\.?\d)(\d*)(\.\d+)?(e[+-]?\d+)?$/i
 /** ISO 8601's basic format. As a number of days, it would be after the year 9999. */
-const BASIC_DATE = /^\s*([12]\d{3})(\d\d)(\d\d)\s*$/
+const BASIC_DATE = /^([12]\d{3})(\d\d)(\d\d)$/
+const NUMERIC_TYPES = ['int', 'long', 'float', 'double', 'decimal', 'integer', 'number']
+/** The serial numbers that spreadsheets have for 1 January of these years. */
+const SERIAL_1970 = 25_569
+const SERIAL_2100 = 73_051
 
-const isDate = (types: readonly string[]): boolean =>
-  types.every((type) => type === 'date' || type === 'null')
+interface Column {
+  readonly field: string
+  readonly isNullable: boolean
+  readonly isText: boolean
+  readonly isNumeric: boolean
+  /** Avro's logical type, if the field accepts only dates or timestamps. */
+  readonly dateType: string | undefined
+}
 
-/** Returns a function that converts a row to JSON. An invalid cell stays text, which the schema rejects. */
-export async function rowConverter(
-  type: SchemaType,
-  source: SchemaSource,
-  message: string | undefined,
-): Promise<(cells: ReadonlyMap<string, string>) => string> {
-  const fields: FieldTypes =
-    type === 'JSON'
-      ? jsonFieldTypes(JSON.parse(source.schema))
-      : type === 'AVRO'
-        ? (await import('../../schema-registry/avro/index.js')).avro.fieldTypes(source)
-        : (await import('../../schema-registry/protobuf/index.js')).protobuf.fieldTypes(
-            source,
-            message,
-          )
-  return (cells) => {
+type Warn = (message: string) => void
+
+/** Converts the rows of one table to JSON. An invalid cell stays text, which the schema rejects. */
+export class RowConverter {
+  #columns: ReadonlyMap<string, Column> = new Map()
+  readonly #numbers = new FormattedNumbers()
+  readonly #withSerialDates = new Set<string>()
+
+  constructor(private readonly fields: SchemaFields) {}
+
+  /** @throws TypeError for an ambiguous number */
+  convert(at: string, cells: ReadonlyMap<string, string>, warn: Warn): string {
+    // The unnamed column of row labels is absent where it is empty.
+    if (cells.size > this.#columns.size) this.#columns = this.#match([...cells.keys()], warn)
     const row = new Map<string, Json>()
     for (const [name, text] of cells) {
-      const types = fields.get(name) ?? []
-      if (text === '' && types.includes('null')) row.set(name, null)
-      else if (types.length === 0 || types.includes('string')) row.set(name, text)
-      else if (isDate(types) && BASIC_DATE.test(text))
-        row.set(name, text.replace(BASIC_DATE, '$1-$2-$3'))
-      else if (text !== '') row.set(name, parseCell(text.trim()))
+      const column = this.#columns.get(name)!
+      if (text === '' && column.isNullable) row.set(column.field, null)
+      else if (column.isText) row.set(column.field, text)
+      else if (text !== '') row.set(column.field, this.#typed(at, column, text.trim(), warn))
     }
     return printJson(row)
   }
+
+  #match(names: readonly string[], warn: Warn): Map<string, Column> {
+    const { types } = this.fields
+    const fieldFor = caseMatcher([...types.keys()])
+    const columnFor = caseMatcher(names)
+    const renamed = new Map<string, string>()
+    for (const name of names) {
+      const field = fieldFor(name)
+      if (field !== name && columnFor(field) === name) renamed.set(name, field)
+    }
+    const [first] = renamed
+    if (first !== undefined && this.fields.mayAccept(names)) {
+      warn(
+        `column ${first[0]} is stored as an additional text property. To fill the field ${first[1]}, rename the column`,
+      )
+      renamed.clear()
+    }
+    return new Map(names.map((name) => [name, columnOf(renamed.get(name) ?? name, this.fields)]))
+  }
+
+  #typed(at: string, { field, isNumeric, dateType }: Column, text: string, warn: Warn): Json {
+    if (isNumeric) {
+      try {
+        return parseCell(this.#numbers.normalize(text))
+      } catch (cause) {
+        throw new TypeError(`${at}.${field}: ${(cause as Error).message}`, { cause })
+      }
+    }
+    if (dateType === undefined) return parseCell(text)
+    if (dateType === 'date' && BASIC_DATE.test(text)) return text.replace(BASIC_DATE, '$1-$2-$3')
+    if (!NUMBER.test(text)) return isoDateTime(text) ?? parseCell(text)
+    if (mayBeSerialDate(Number(text)) && !this.#withSerialDates.has(field)) {
+      this.#withSerialDates.add(field)
+      warn(serialDateWarning(`${at}.${field}`, Number(text), dateType))
+    }
+    return parseCell(text)
+  }
+}
+
+function columnOf(field: string, fields: SchemaFields): Column {
+  const all = fields.types.get(field) ?? []
+  const types = all.filter((type) => type !== 'null')
+  return {
+    field,
+    isNullable: all.includes('null'),
+    isText: all.length === 0 || all.includes('string'),
+    isNumeric: types.length > 0 && types.every((type) => NUMERIC_TYPES.includes(type)),
+    dateType: types.every((type) => /^date$|timestamp/.test(type)) ? types[0] : undefined,
+  }
+}
+
+const mayBeSerialDate = (number: number): boolean =>
+  Number.isInteger(number) && number >= SERIAL_1970 && number < SERIAL_2100
+
+function serialDateWarning(at: string, number: number, type: string): string {
+  const stored = dayOf(number, type)
+  const serial = dayOf(number - SERIAL_1970, 'date')
+  return `${at} is ${number}, which counts from 1970 and is stored as ${stored}. As a spreadsheet's serial number, it would be ${serial}. To store that date, format the column as YYYY-MM-DD`
+}
+
+function dayOf(count: number, type: string): string {
+  const ms = Number((BigInt(count) * unitNanos(type)) / NANOS_PER_MS)
+  return new Date(ms).toISOString().slice(0, 'YYYY-MM-DD'.length)
 }
 
 function parseCell(text: string): Json {
@@ -52,28 +122,4 @@ function parseCell(text: string): Json {
   } catch {
     return text
   }
-}
-
-interface JsonSchema extends Partial<Record<'anyOf' | 'oneOf' | 'allOf', JsonSchema[]>> {
-  readonly type?: string | string[]
-  readonly $ref?: string
-  readonly properties?: Record<string, JsonSchema>
-}
-
-/** Follows combinations and references within the document. */
-function jsonFieldTypes(root: JsonSchema): FieldTypes {
-  const expand = (schema: JsonSchema): JsonSchema[] => {
-    const found = new Set([schema])
-    for (const { $ref, anyOf = [], oneOf = [], allOf = [] } of found) {
-      for (const each of [...anyOf, ...oneOf, ...allOf]) found.add(each)
-      if (!$ref?.startsWith('#/')) continue
-      const steps = $ref.split('/').slice(1)
-      found.add(steps.reduce<JsonSchema>((node, step) => Object(node)[step] ?? {}, root))
-    }
-    return [...found]
-  }
-  const fields = expand(root).flatMap(({ properties = {} }) => Object.entries(properties))
-  return new Map(
-    fields.map(([name, each]) => [name, expand(each).flatMap(({ type = [] }) => type)]),
-  )
 }

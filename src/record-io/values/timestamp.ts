@@ -15,6 +15,8 @@ const ZONES: Readonly<Record<string, string>> = {
   PST: '-08',
 }
 const MAX_LENGTH = 120
+/** The usual forms, which need no conversion. */
+const ISO_DATE_TIME = /^\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)?)?$/
 
 const WEEKDAY = '(?:(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*[.,]? )?'
 const MONTH = String.raw`(?<month>${MONTHS.join('|')})[a-z]*\.?`
@@ -25,7 +27,9 @@ const TIME = String.raw`(?<hour>\d\d?):(?<minute>\d\d?)(?::(?<second>\d\d?)(?:[.
 const OFFSET = String.raw`(?:(?:GMT|UTC) ?)?(?<sign>[+-])(?<hours>\d\d?):?(?<minutes>\d\d)?(?: [a-z]{2,5}| [+-]\d+)?`
 const ZONE_NAME = 'Z|UTC?|GMT|[ECMP][SD]T'
 const ZONE = String.raw`(?: ?(?:${OFFSET}|\(?(?<zone>${ZONE_NAME})\)?)(?: \(.*\)|\[[\w/+-]+\])?)?`
-const OPTIONAL_TIME = `(?:(?:,? |[T:,_]| [@-] | at )${TIME})?${ZONE}`
+/** A dash before a time. At the end of a date, `-05:00` is an offset, as in XML Schema. */
+const DASH = String.raw`-(?=\d\d?:\d\d?[: a-z+-])`
+const OPTIONAL_TIME = `(?:(?:,? |[T:,_]| [@-] | at |${DASH})${TIME})?${ZONE}`
 /** Matches a word that is part of a time or its zone, such as `10:00`, `PM`, `UTC` or `GMT+1`. */
 const TIME_WORD = new RegExp(
   String.raw`^(?:\d\d?:|(?:GMT|UTC)?[+-]\d|(?:[ap]m|${ZONE_NAME})$)`,
@@ -69,6 +73,17 @@ export function compactDateMs(text: string): number | undefined {
   return parse(time === undefined ? `${year}-${month}-${day}` : `${year}${month}${day}T${time}`)
 }
 
+/** Converts a date with a day, a four-digit year and an optional time to ISO 8601. */
+export function isoDateTime(text: string): string | undefined {
+  if (ISO_DATE_TIME.test(text)) return text
+  const fields = text.length > MAX_LENGTH ? undefined : fieldsInAnyOrder(text)
+  if (fields?.day === undefined || fields.year?.length !== 4) return undefined
+  const isDate = fields.hour === undefined && offsetOf(fields) === ''
+  const iso = isDate ? dateOf(fields) : isoOf(fields)
+  const losesDigits = /^\d{9}0*[1-9]/.test(fields.fraction ?? '')
+  return losesDigits || parseDateTime(iso) === undefined ? undefined : iso
+}
+
 function parse(text: string): number | undefined {
   // ISO 8601 also writes midnight as the end of the previous day.
   const lastSecond = text.replace(/(?<=[T ])24:00(:00(\.0+)?)?(?![\d:.])/, '23:59:59')
@@ -82,9 +97,15 @@ function parse(text: string): number | undefined {
 function toIso(text: string): string {
   if (text.length > MAX_LENGTH) return ''
   if (/^\d{4}(-\d\d)?$/.test(text)) return `${text}-01-01`.slice(0, 'YYYY-MM-DD'.length)
+  const fields = fieldsInAnyOrder(text)
+  return fields === undefined ? '' : isoOf(fields)
+}
+
+const isoOf = (fields: Fields): string => `${dateOf(fields)}T${timeOf(fields)}${offsetOf(fields)}`
+
+function fieldsInAnyOrder(text: string): Fields | undefined {
   const spaced = text.trim().replace(/\s+/g, ' ')
-  const fields = fieldsOf(spaced) ?? fieldsOf(withTimeLast(spaced))
-  return fields === undefined ? '' : `${dateOf(fields)}T${timeOf(fields)}${offsetOf(fields)}`
+  return fieldsOf(spaced) ?? fieldsOf(withTimeLast(spaced))
 }
 
 function fieldsOf(text: string): Fields | undefined {

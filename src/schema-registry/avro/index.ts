@@ -65,7 +65,7 @@ export const avro = {
     const typesOf = (schema: Schema): string[] => {
       if (schema.type === 'union') return schema.branches.flatMap(typesOf)
       const logical = logicalTypeOf(schema)
-      if (logical === 'decimal' || logical === 'date') return [logical]
+      if (logical !== undefined && /^(decimal|date)$|time/.test(logical)) return [logical]
       return [['enum', 'bytes', 'fixed'].includes(schema.type) ? 'string' : schema.type]
     }
     const root = parseOnce(source)

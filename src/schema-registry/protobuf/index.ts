@@ -71,8 +71,10 @@ export const protobuf = {
         field.message && isWrapperDesc(field.message) ? field.message.fields[0] : field
       const isSingle = field.fieldKind !== 'list' && field.fieldKind !== 'map'
       const isText = isSingle && (scalar === ScalarType.STRING || scalar === ScalarType.BYTES)
+      const isNumber = isSingle && scalar !== undefined && scalar !== ScalarType.BOOL
+      const otherType = isNumber ? 'number' : 'other'
       for (const name of [field.name, field.jsonName])
-        types.set(name, ['null', isText ? 'string' : 'other'])
+        types.set(name, ['null', isText ? 'string' : otherType])
     }
     return types
   },

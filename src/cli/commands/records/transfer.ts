@@ -63,6 +63,10 @@ export const transferCommands: readonly CommandForm[] = [
         value: 'MODE',
         help: 'Let quotes enclose cells (csv), or read them as text (none) (default: csv)',
       },
+      'start-line': {
+        value: 'N',
+        help: 'Skip the title or comments before this line of a table (default: 1)',
+      },
       'first-row': {
         value: 'KIND',
         help: 'Read the first row as header or data (default: detect; data with --columns)',
