@@ -68,6 +68,8 @@ const EQUIVALENTS = lookup({
     'samsa topics describe TOPIC --all-configs, or samsa topics alter TOPIC --set KEY=VALUE',
   'clone topics': 'samsa export TOPIC FILE, and then samsa import COPY FILE',
   'registry compatibility-level': "the schema registry's /config endpoint",
+  'console-producer': 'samsa produce TOPIC, or samsa tool kafka-console-producer',
+  'console-consumer': 'samsa consume TOPIC, or samsa tool kafka-console-consumer',
   registry: 'samsa schemas',
   security: 'samsa users or samsa acls',
   'profile, context, configs use-context':

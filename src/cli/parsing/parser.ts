@@ -8,6 +8,7 @@ import {
   type Options,
   type Token,
 } from './options.js'
+import { scriptOptionError } from './script-options.js'
 import { suggestion, UsageError } from './usage.js'
 
 export type { OptionSyntax, Options }
@@ -36,6 +37,8 @@ export interface CommandDefinition<Form extends CommandSyntax = CommandSyntax>
 
 export interface ParsedArguments {
   readonly args: readonly string[]
+  /** The arguments before `--` as they were written, with their aliases. */
+  readonly written: readonly string[]
   /** Tests whether an option or flag was given. */
   has(name: string): boolean
   /** Returns the last value of an option. */
@@ -85,9 +88,10 @@ export function parseCommand<Form extends CommandSyntax>(
   definition: CommandDefinition<Form>,
   args: readonly string[],
 ): ParseResult<Form> {
+  const written = args.includes('--') ? args.slice(0, args.indexOf('--')) : args
   let result: ParseResult<Form> | undefined
   addCommand(root, definition, (command, form) => {
-    const parsed = parsedArguments(command)
+    const parsed = parsedArguments(command, written)
     if (parsed.has('help')) result = { help: commandHelp(command, form) }
     else if (form !== undefined) result = { form, parsed }
     else throw new UsageError(`missing subcommand: ${expectedSubcommands(definition)}`)
@@ -99,7 +103,12 @@ export function parseCommand<Form extends CommandSyntax>(
     root.parse([...words.split(' '), ...normalize(definition, selection, args)], { from: 'user' })
     return result!
   } catch (error) {
-    if (error instanceof UsageError) throw error.forCommand(words)
+    if (error instanceof UsageError) {
+      // A subcommand can have an option of the same name, as in `topics alter --delete`.
+      const hasSubcommand = words !== definition.name || namedForm(definition, args[0] ?? '')
+      const scriptError = hasSubcommand ? undefined : scriptOptionError(definition.name, written)
+      throw scriptError ?? error.forCommand(words)
+    }
     if (!(error instanceof CommanderError)) throw error
     throw new UsageError(error.message.replace(/^error: |\.$/g, ''), words)
   }
@@ -155,7 +164,7 @@ const withRepeatable = (help: string): string =>
     ? help.replace('(default:', '(repeatable; default:')
     : `${help} (repeatable)`
 
-function parsedArguments(command: Command): ParsedArguments {
+function parsedArguments(command: Command, written: readonly string[]): ParsedArguments {
   const get = (name: string): string[] | true | undefined => {
     const option = command.options.find((each) => each.name() === name)
     return option && command.getOptionValue(option.attributeName())
@@ -163,6 +172,7 @@ function parsedArguments(command: Command): ParsedArguments {
   const values = (name: string): readonly string[] => [get(name) ?? []].flat().map(String)
   return {
     args: command.args,
+    written,
     has: (name) => get(name) !== undefined,
     value: (name) => values(name).at(-1),
     values,

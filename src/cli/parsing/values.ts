@@ -46,9 +46,9 @@ function parseTime(text: string, isMilliseconds: boolean): number | undefined {
   return agoMs === undefined ? undefined : systemClock.now() - agoMs
 }
 
-/** Splits the values of a repeatable option at commas. */
+/** Splits the values of a repeatable option at commas, and removes the spaces around those. */
 export const listOf = (values: readonly string[]): string[] =>
-  values.flatMap((text) => text.split(','))
+  values.flatMap((text) => text.split(/\s*,\s*/))
 
 /**
  * Parses a duration such as `90s` into milliseconds.

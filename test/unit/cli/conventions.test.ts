@@ -135,6 +135,25 @@ t.test('a mistake gets the nearest spelling or the equivalent', async (t) => {
   }
 })
 
+t.test("an option of Kafka's scripts gets samsa's command and the built-in script", async (t) => {
+  const cases = {
+    'topics --topic t --alter --partitions 3': /samsa topics alter .* samsa tool kafka-topics /,
+    'topics --delete --topic t': /samsa topics delete .* samsa tool kafka-topics /,
+    'consumer-groups --describe --group g': /samsa groups describe .* tool kafka-consumer-groups /,
+    'consumer-groups --group g --reset-offsets':
+      /samsa groups reset .* tool kafka-consumer-groups /,
+    'configs --entity-type topics --alter': /samsa configs set .* samsa tool kafka-configs /,
+    'acls --add --topic t': /samsa acls create.* samsa tool kafka-acls /,
+    'produce --topic t --property parse.key=true':
+      /--key-separator .* tool kafka-console-producer /,
+    'consume t --property=print.key=true': /--format .* samsa tool kafka-console-consumer /,
+    'console-consumer --topic t': /samsa consume .* samsa tool kafka-console-consumer /,
+    'topics alter t --delete': /^--delete requires a value/,
+  }
+  for (const [line, message] of Object.entries(cases))
+    await t.rejects(parse(line), { message }, line)
+})
+
 t.test('completion continues after an alias', async (t) => {
   const complete = (...words: string[]) =>
     completion(['words', `${words.length}`, 'samsa', ...words], {})

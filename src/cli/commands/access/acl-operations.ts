@@ -43,8 +43,20 @@ export async function removeAcls(call: CommandContext): Promise<CommandOutput> {
   return withAuthorizer(call, async (client) => {
     const acls = await matching(client, filters)
     await deleteAcls(client, filters)
+    notifyPrefixed(call, acls)
     return changeOutput('deleted', acls)
   })
+}
+
+/** Reports the deleted ACLs that `kafka-acls --remove` would have kept for their pattern type. */
+function notifyPrefixed(call: CommandContext, deleted: readonly NewAcl[]): void {
+  if (call.has('pattern') || !NAMED_RESOURCES.some(call.has)) return
+  const prefixed = aclCode('patternType', 'prefixed')
+  const { length } = deleted.filter(({ resourcePatternType }) => resourcePatternType === prefixed)
+  if (length === 0) return
+  call.notify(
+    `the deletion included ${counted(length, 'prefixed ACL')}; --pattern literal deletes only literal ones, as kafka-acls does`,
+  )
 }
 
 /** @throws UsageError */
@@ -118,7 +130,7 @@ function principalsOf(call: CommandContext): Partial<AclFilter>[] {
     call
       .values(option)
       // The distinguished name of a certificate contains commas.
-      .flatMap((text) => (text.includes('=') ? text : text.split(',')))
+      .flatMap((text) => (text.includes('=') ? text : listOf([text])))
       .map((name) => ({
         principalFilter: name.includes(':') ? name : `User:${name}`,
         ...(permission && { permissionType: aclCode('permissionType', permission) }),
@@ -146,6 +158,13 @@ function toNewAcl(filter: AclFilter): NewAcl {
   const { patternTypeFilter: pattern, permissionType, operation } = filter
   if (operation === ANY || pattern === aclCode('patternType', 'match')) {
     throw new UsageError('--operation any and --pattern match can only list or delete ACLs')
+  }
+  if (
+    filter.principalFilter === 'User:' ||
+    filter.resourceNameFilter === '' ||
+    filter.hostFilter === ''
+  ) {
+    throw new UsageError('a principal, resource or host is empty; check for an extra comma')
   }
   return {
     resourceType: filter.resourceTypeFilter,

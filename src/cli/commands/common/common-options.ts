@@ -1,6 +1,6 @@
 // Options and spellings that are the same in every command.
 
-import type { CommandForm } from '../../context/command.js'
+import type { CommandContext, CommandForm } from '../../context/command.js'
 import { ALIAS_FILE } from '../../discovery/bootstrap.js'
 import { DEFAULT_ADDRESS } from '../../discovery/default-address.js'
 import type { OptionSet, Options, Spellings } from '../../parsing/options.js'
@@ -53,3 +53,10 @@ export const COMMON_SPELLINGS: Omit<OptionSet, 'options'> = {
 }
 
 export const TOPIC_ALIASES: Spellings = { '-t, --topic': 'TOPIC' }
+
+/** Warns about options that take one value, but were given several. */
+export function notifyRepeated(call: CommandContext, names: readonly string[]): void {
+  for (const name of names) {
+    if (new Set(call.values(name)).size > 1) call.notify(`warning: only the last --${name} applies`)
+  }
+}

@@ -12,9 +12,11 @@ import {
 import { counted } from '../../../util/format.js'
 import { mapInBatches } from '../../../util/map-in-batches.js'
 import type { CommandContext, CommandForm, CommandOutput } from '../../context/command.js'
+import { ControlOperations } from '../../context/control-operations.js'
 import { isUnsignedInteger, parseKeyValue, UsageError } from '../../parsing/usage.js'
 import { listOf, parsePosition } from '../../parsing/values.js'
 import { cell, partitionsText, table, tableWithNotes } from '../../terminal/table.js'
+import { notifyRepeated } from '../common/common-options.js'
 
 const GROUP_ALIASES = { '-g, --group': 'GROUP' }
 const LAG_OPTION = { lag: { help: 'Include the lag also in a pipe and in JSON' } }
@@ -45,10 +47,7 @@ export const groupCommands: readonly CommandForm[] = [
     help: 'Show committed offsets and lag',
     options: { topic: { value: 'TOPIC', help: 'Show only this topic' } },
     aliases: GROUP_ALIASES,
-    run: async (call) => {
-      const operations = await call.operations()
-      return offsetsOutput(await operations.offsets(call.args[0]!, call.value('topic')))
-    },
+    run: showOffsets,
   },
   {
     words: 'groups commit',
@@ -75,7 +74,7 @@ export const groupCommands: readonly CommandForm[] = [
         help: 'Reset only this topic (default: all with committed offsets)',
         multiple: true,
       },
-      partition: { value: 'N', help: 'Reset only this partition' },
+      partition: { value: 'N', help: 'Reset only this partition', multiple: true },
       'dry-run': { help: 'Show the new offsets, without committing them' },
     },
     aliases: {
@@ -158,6 +157,20 @@ async function describeGroup(call: CommandContext): Promise<CommandOutput> {
   }
 }
 
+async function showOffsets(call: CommandContext): Promise<CommandOutput> {
+  const groupId = call.args[0]!
+  notifyRepeated(call, ['topic'])
+  const operations = await call.operations()
+  const report = await operations.offsets(groupId, call.value('topic'))
+  // The control API reports no offsets for a missing group, because a test may be waiting for it.
+  if (operations instanceof ControlOperations && report.offsets.length === 0) {
+    await operations
+      .group(groupId)
+      .catch((error: Error) => call.notify(`warning: ${error.message}`))
+  }
+  return offsetsOutput(report)
+}
+
 async function resetOffsets(call: CommandContext): Promise<CommandOutput> {
   const [groupId, to] = [call.args[0]!, call.value('to')]
   if (to === undefined) throw new UsageError('--to PLACE is required')
@@ -185,14 +198,21 @@ async function newOffsets(
   call: CommandContext,
   position: Position,
 ): Promise<(TopicPartition & { offset: number })[]> {
-  const [named, only] = [listOf(call.values('topic')), call.integer('partition')]
+  const named = listOf(call.values('topic'))
+  const only = listOf(call.values('partition')).map(parsePartition)
+  if (named.length > 0 && call.written.includes('--all-topics')) {
+    call.notify('--all-topics has no effect with --topic')
+  }
   const kafka = await call.kafka()
   const committed = async () => (await kafka.offsets(call.args[0]!)).offsets.map((o) => o.topic)
   const names = [...new Set(named.length > 0 ? named : await committed())]
   const topics = await kafka.brokers.topics(names)
   topics.forEach(requireKnown)
-  const selected = partitionsIn(topics).filter(({ partition }) => partition === (only ?? partition))
-  if (only !== undefined && selected.length === 0) throw unknownPartitionError(names.join(), only)
+  const selected = partitionsIn(topics).filter(
+    ({ partition }) => only.length === 0 || only.includes(partition),
+  )
+  const missing = only.find((each) => !selected.some(({ partition }) => partition === each))
+  if (missing !== undefined) throw unknownPartitionError(names.join(), missing)
   const positions = await offsetsOf(kafka.brokers, names, position)
   return selected.map(({ topic, partition }) => {
     const name = partitionName({ topic, partition })
@@ -206,6 +226,11 @@ async function newOffsets(
     }
     return { topic, partition, offset }
   })
+}
+
+function parsePartition(text: string): number {
+  if (isUnsignedInteger(text)) return Number(text)
+  throw new UsageError(`--partition ${text}: expected a non-negative integer`)
 }
 
 const commitOutput = (json: Of<typeof CommittedOffsets>, change: string): CommandOutput => ({

@@ -7,6 +7,7 @@ import type { CommandContext } from '../../context/command.js'
 import { UsageError } from '../../parsing/usage.js'
 import { inputLines } from '../../terminal/input-lines.js'
 import { isStdinTerminal, printStderr } from '../../terminal/terminal.js'
+import { blankLineNotifier } from './spelling-notices.js'
 
 export interface KeyAndValue {
   readonly key: Buffer | null
@@ -63,9 +64,11 @@ export function lineSplitter(call: CommandContext): (line: Buffer, index: number
   if (call.has('tombstone') && marker !== '') {
     throw new UsageError('--tombstone cannot be used with --null-marker')
   }
-  if (separator === undefined && marker === undefined) return (value) => ({ key: null, value })
+  const notifyIfBlank = blankLineNotifier(call)
   const options = { keySeparator: byteString(separator), nullMarker: byteString(marker) }
   return (line, index) => {
+    notifyIfBlank(line)
+    if (separator === undefined && marker === undefined) return { key: null, value: line }
     const parts = readLine(line.toString('latin1'), options)
     if (parts !== undefined) return { key: bytesOf(parts.key), value: bytesOf(parts.value) }
     throw new InvalidValueError(index, `the key separator ${JSON.stringify(separator)} is missing`)

@@ -9,6 +9,7 @@ import { cell, table, tableWithNotes, timeText } from '../../terminal/table.js'
 import { escapeControls, escapeJson, isStdoutTerminal } from '../../terminal/terminal.js'
 import { padEnd } from '../../terminal/text-width.js'
 import type { DecodedRecord } from './record-decoder.js'
+import { notifyReadSpellings } from './spelling-notices.js'
 
 const COLUMNS = ['PARTITION', 'OFFSET', 'TIME', 'KEY', 'VALUE'] as const
 /** Fixed column widths for streamed output, which cannot measure later rows. */
@@ -24,6 +25,7 @@ export interface RecordPrinter {
 /** Selects the output. Records are printed as they arrive if their number has no limit. @throws UsageError */
 export function recordPrinter(call: CommandContext): RecordPrinter {
   const format = call.value('format')
+  notifyReadSpellings(call, format)
   if (format !== undefined) return formatPrinter(call, format)
   if (call.has('all') && call.has('json')) return jsonArrayPrinter(call)
   const isStreamed = call.has('all') || call.has('follow')
@@ -34,6 +36,7 @@ export function recordPrinter(call: CommandContext): RecordPrinter {
 export function streamPrinter(call: CommandContext): RecordPrinter {
   // A pipe gets only the values, as from kcat.
   const format = call.value('format') ?? (call.isTerminal || call.has('json') ? undefined : '%s\\n')
+  notifyReadSpellings(call, format)
   return format === undefined ? linePrinter(call, true) : formatPrinter(call, format)
 }
 

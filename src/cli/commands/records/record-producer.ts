@@ -14,7 +14,9 @@ import { ControlApiError } from '../../context/control-client.js'
 import { openSchemaStore, type SchemaStore } from '../../context/schema-store.js'
 import { parseKeyValue, UsageError } from '../../parsing/usage.js'
 import { cell } from '../../terminal/table.js'
+import { notifyRepeated } from '../common/common-options.js'
 import { inputBatches, lineSplitter } from './record-input.js'
+import { notifyKcatPartitioner } from './spelling-notices.js'
 import { plainValueWarnings } from './subject-warning.js'
 
 const PARTS = ['key', 'value'] as const
@@ -101,6 +103,8 @@ const rangeText = ({ partition, firstOffset, lastOffset }: WrittenRange): string
  */
 export async function produceInput(call: CommandContext, isTerse: boolean): Promise<CommandOutput> {
   checkOptions(call)
+  notifyRepeated(call, ['partition', 'key'])
+  notifyKcatPartitioner(call)
   const hasSubject = PARTS.some((part) => call.has(`${part}-subject`))
   const store = hasSubject ? await openSchemaStore(call) : undefined
   try {

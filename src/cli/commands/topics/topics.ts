@@ -30,8 +30,7 @@ export const topicCommands: readonly CommandForm[] = [
     help: 'List topics, except internal ones',
     hints: {
       '-i, --internal': 'use samsa tool kafka-topics --bootstrap-server HOST:PORT --list',
-      '-d, --detailed, --describe': 'use samsa topics describe TOPIC',
-      '--create': 'use samsa topics create TOPIC',
+      '-d, --detailed': 'use samsa topics describe TOPIC',
     },
     aliases: { '--list': '' },
     run: async (call) => {

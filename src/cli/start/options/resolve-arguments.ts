@@ -139,6 +139,7 @@ function withDefaults(given: ParsedArguments, flags: Flags): ParsedArguments {
   }
   return {
     args: given.args,
+    written: given.written,
     has: (name) => defaults.has(name) || given.has(name),
     value: (name) => defaults.get(name)?.at(-1) ?? given.value(name),
     values: (name) => defaults.get(name) ?? given.values(name),

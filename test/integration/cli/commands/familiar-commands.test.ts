@@ -233,3 +233,52 @@ t.test('ACLs are created, filtered and deleted', async (t) => {
   t.equal(await piped('acl delete --principal a'), 'deleted 4 ACLs for User:a')
   t.strictSame(await rows('list'), [denied])
 })
+
+t.test('a spelling that differs from the original, or has no effect, gets a notice', async (t) => {
+  const { broker, piped, terminal, notices } = await setUp(t, { controlPort: 0 })
+  const file = join(temporaryDirectory(t), 'lines')
+  writeFileSync(file, 'a\n\n\nb\n')
+  const cases: Record<string, RegExp[]> = {
+    'consume orders -e --print-keys': [/^--print-keys has no effect in a pipe/],
+    'records orders --print-partitions -f %s': [/no effect with this format/],
+    'consume orders -e --print-keys -f %k': [],
+    'consume orders -e --print-headers --json': [],
+    'consume orders -e -kb': [/^-kb selects only the records with the key 'b'/],
+    'consume orders -e -k b': [],
+    'records orders --read-committed --uncommitted': [/^--read-committed has no effect/],
+    [`-P -t t -l ${file} -k a`]: [/murmur2_random/, /^blank lines/],
+    [`produce t --file ${file} -k a`]: [],
+    'produce orders x -p 0 -p 1': [/only the last --partition/],
+    'groups reset g --to 0 -t orders --all-topics': [/^--all-topics has no effect/],
+    [`groups offsets nope --control ${broker.controlUrl}`]: [/Group nope does not exist/],
+    [`groups offsets g -t t --control ${broker.controlUrl}`]: [],
+  }
+  for (const [line, expected] of Object.entries(cases)) {
+    await piped(line)
+    assertMatch(t, notices.splice(0), expected, line)
+  }
+  await terminal('consume orders -e --print-keys')
+  t.same(notices, [])
+})
+
+t.test('a reset applies to each of the given partitions', async (t) => {
+  const { piped, terminal } = await setUp(t)
+  await piped('topics alter orders -p 3')
+  await t.rejects(piped('groups reset g --to latest -t orders -p 7 -p 1'), { message: /7/ })
+  t.match(
+    await terminal('groups reset g --to latest -t orders -p 0 -p 1'),
+    /2 partitions; its lag is 0/,
+  )
+})
+
+t.test('lists of ACL options are trimmed, and a deleted prefixed ACL is reported', async (t) => {
+  const { broker, piped, notices } = await setUp(t, { config: AUTHORIZER })
+  const lists = ['--principal', 'a, b', '--operation', 'read', '--topic', 'x , y']
+  await runCommand('acls', ['create', ...lists, '-b', broker.bootstrapServers], {})
+  await t.rejects(piped('acls create -p a, -o read -t x'), { message: /is empty/ })
+  t.equal(await piped('acls delete -p b -t x,y'), 'deleted 2 ACLs for User:b')
+  t.same(notices, [])
+  await piped('acls create -p a -o read -t x --pattern prefixed')
+  t.equal(await piped('acls delete -p a -t x'), 'deleted 2 ACLs for User:a')
+  assertMatch(t, notices, [/included 1 prefixed ACL/])
+})

@@ -1,0 +1,52 @@
+// Notices about spellings that have another effect in the tool from which they come.
+import type { CommandContext } from '../../context/command.js'
+
+/** kafkactl's options for the parts of a record, with the format tokens that print them. */
+const PRINT_OPTIONS: Readonly<Record<string, readonly string[]>> = {
+  '--print-keys': ['%k'],
+  '--print-headers': ['%h'],
+  '--print-partitions': ['%p'],
+  '--print-timestamps': ['%T', '%d'],
+}
+/** kafkactl's flag `-k`, combined with its flags `-b` and `-e`. */
+const COMBINED_KEY_FLAG = /^-e?k(b|e|be|eb)$/
+
+/** @param format the format of the output, unless it is a table or JSON */
+export function notifyReadSpellings(call: CommandContext, format: string | undefined): void {
+  for (const arg of call.written) {
+    const key = COMBINED_KEY_FLAG.exec(arg)?.[1]
+    if (key === undefined) continue
+    call.notify(
+      `${arg} selects only the records with the key '${key}', like --key ${key}; to print keys, use --format '%k %s\\n'`,
+    )
+  }
+  for (const [option, tokens] of Object.entries(PRINT_OPTIONS)) {
+    const isPrinted = format === undefined || tokens.some((token) => format.includes(token))
+    if (isPrinted || !call.written.includes(option)) continue
+    const place = call.has('format') ? 'with this format' : 'in a pipe'
+    call.notify(`${option} has no effect ${place}; use --format '${tokens[0]} %s\\n'`)
+  }
+  if (call.written.includes('--read-committed') && call.has('uncommitted')) {
+    call.notify('--read-committed has no effect with --uncommitted')
+  }
+}
+
+const isKcatProducer = (call: CommandContext): boolean => call.written.includes('-P')
+
+export function notifyKcatPartitioner(call: CommandContext): void {
+  const hasKeys = call.has('key') || call.has('key-separator')
+  if (!isKcatProducer(call) || !hasKeys || call.has('partition')) return
+  call.notify(
+    'keys are hashed as in the Java client; kcat selects the same partitions only with -X partitioner=murmur2_random',
+  )
+}
+
+/** Returns a function that reports the first blank line that kcat would skip. */
+export function blankLineNotifier(call: CommandContext): (line: Buffer) => void {
+  let isPending = isKcatProducer(call)
+  return (line) => {
+    if (!isPending || line.length > 0) return
+    isPending = false
+    call.notify('blank lines are produced as records, whereas kcat skips them')
+  }
+}
