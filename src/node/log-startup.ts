@@ -33,7 +33,7 @@ export interface FencedBroker {
  */
 export async function registerAndLoadLogs(
   shared: SharedServer,
-  { logs, loader, quorum, removals }: ClusterLog,
+  { logs, loader, quorum }: ClusterLog,
   channel: ControllerChannel,
   register: (previousEpoch: number) => Promise<BrokerLifecycle>,
 ): Promise<FencedBroker> {
@@ -69,11 +69,7 @@ export async function registerAndLoadLogs(
   const withheld = accepted.includes('*') ? [] : lost.filter(needsOtherLeader)
   // Loading rewrites the checkpoints, which are the only other evidence of a deleted log.
   await failure.race(markOffline(withheld, loader.image.brokers.get(nodeId)!, assignments))
-  await logs.start(
-    (id) => assignedReplica(loader.image, nodeId, id),
-    (topicId, partition) => removals.isObsolete(loader.image, topicId, partition),
-  )
-  loader.remove(removals)
+  await logs.start((id) => assignedReplica(loader.image, nodeId, id))
   reportLostEpochs(logs, loader.image, logger)
   return { lifecycle, assignments, withheld: new WithheldReplicas(withheld, nodeId, logger) }
 }

@@ -6,7 +6,6 @@ import {
   producerStateConfig,
 } from '../broker/config/log-settings.js'
 import { topicSettings } from '../broker/config/topic-settings.js'
-import { MissedRemovals } from '../broker/missed-removals.js'
 import { ElectionHistory } from '../broker/replication/election-history.js'
 import type { SchemaValidator } from '../broker/schema-validator.js'
 import type { ControllerChannel } from '../controller/channel.js'
@@ -123,7 +122,6 @@ export interface ClusterLog {
   readonly logs: LogManager
   readonly quorum: MetadataQuorum
   readonly loader: MetadataLoader
-  readonly removals: MissedRemovals
   /** Shared by the node's roles. */
   readonly authorizer: Authorizer
 }
@@ -229,9 +227,8 @@ export class SharedServer {
     const logs = await this.#openLogs()
     const quorum = await this.#openQuorum(logs, controller)
     this.#mayHaveVoted = controller !== undefined
-    const removals = new MissedRemovals(this.nodeId, quorum.log.logEndOffset, this.elections)
-    const loader = this.#followMetadata(quorum, removals)
-    return { logs, quorum, loader, removals, authorizer: this.#authorizer(quorum, loader) }
+    const loader = this.#followMetadata(quorum)
+    return { logs, quorum, loader, authorizer: this.#authorizer(quorum, loader) }
   }
 
   /**
@@ -339,7 +336,7 @@ export class SharedServer {
   }
 
   /** Starts to load the metadata log and to write snapshots of it. */
-  #followMetadata({ raft, transport }: MetadataQuorum, removals: MissedRemovals): MetadataLoader {
+  #followMetadata({ raft, transport }: MetadataQuorum): MetadataLoader {
     const { clocks, logger } = this.options
     const loader = new MetadataLoader({
       keepsRemovedConfigs: this.config.current.oldRelease !== undefined,
@@ -352,7 +349,6 @@ export class SharedServer {
     loader.install({ onMetadataUpdate: (delta, image) => this.#configsChanged(delta, image) })
     loader.install(this.quotas)
     loader.install(this.elections)
-    if (this.startConfig.hasRole('broker')) loader.install(removals)
     const snapshots = new SnapshotGenerator({
       raft,
       clock: clocks.pacing,

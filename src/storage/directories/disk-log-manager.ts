@@ -30,7 +30,7 @@ import type { LogManager, LogManagerOptions, OpenLogManager } from './log-manage
 import { LogRemoval } from './log-removal.js'
 import { MemoryQuota } from './memory-quota.js'
 import { type OpenedDirectories, openDirectories } from './open-directories.js'
-import { findStrays, type ObsoleteCheck, type ReplicaLookup, setAside } from './stray-logs.js'
+import { findStrays, type ReplicaLookup, setAside } from './stray-logs.js'
 
 const DEFAULT_PRODUCER_STATE: ProducerStateConfig = {
   expirationMs: 24 * 60 * 60 * 1000,
@@ -135,8 +135,8 @@ class DiskLogManager implements LogManager {
     )
   }
 
-  start(replicaOf?: ReplicaLookup, isObsolete?: ObsoleteCheck): Promise<void> {
-    this.#started ??= this.#loadAll(replicaOf, isObsolete).then(() => this.#startMaintenance())
+  start(replicaOf?: ReplicaLookup): Promise<void> {
+    this.#started ??= this.#loadAll(replicaOf).then(() => this.#startMaintenance())
     return this.#started
   }
 
@@ -250,7 +250,7 @@ class DiskLogManager implements LogManager {
     if (home.logs.has(log)) log.createDirectory()
   }
 
-  async #loadAll(replicaOf?: ReplicaLookup, isObsolete?: ObsoleteCheck): Promise<void> {
+  async #loadAll(replicaOf: ReplicaLookup | undefined): Promise<void> {
     const { defaultConfig, configOf, clocks } = this.#options
     const context = this.#context
     const found = new Map<DataDirectory, FoundLog[]>()
@@ -262,7 +262,7 @@ class DiskLogManager implements LogManager {
       ? findStrays([...found.values()].flat(), this.directories, replicaOf)
       : new Map<FoundLog, string>()
     await this.#inOnlineDirectories(async (directory) => {
-      await setAside(directory, strays, context, isObsolete)
+      await setAside(directory, strays, context)
       const logs = found.get(directory)!.filter((log) => !strays.has(log))
       await loadDirectory(directory, logs, {
         context,

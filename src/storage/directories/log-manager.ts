@@ -10,7 +10,7 @@ import type { LogConfig } from '../log/log-config.js'
 import type { ProducerStateConfig } from '../producer/producer-state.js'
 import type { FutureLogs } from './future-logs.js'
 import type { LogInventory } from './log-inventory.js'
-import type { ObsoleteCheck, ReplicaLookup } from './stray-logs.js'
+import type { ReplicaLookup } from './stray-logs.js'
 
 export interface LogManagerOptions {
   readonly disk: Disk
@@ -69,9 +69,8 @@ export interface LogManager {
    * Opens all logs, recovering them after an unclean shutdown, and then starts retention and checkpointing.
    *
    * @param replicaOf identifies stray logs, which are renamed instead (default: no log is stray)
-   * @param isObsolete selects the stray logs to delete (default: none)
    */
-  start(replicaOf?: ReplicaLookup, isObsolete?: ObsoleteCheck): Promise<void>
+  start(replicaOf?: ReplicaLookup): Promise<void>
   /** Returns the log if it was found at startup or has been created since. */
   log(topic: string, partition: number): Log | undefined
   /**

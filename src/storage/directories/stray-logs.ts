@@ -1,7 +1,6 @@
 import { yieldToEventLoop } from '../../env/time/scheduler.js'
 import type { TopicPartition } from '../../protocol/topic-partition.js'
-import { completed } from '../../util/completed.js'
-import { deletedDirectoryName, logDirectoryName, uniqueId } from '../file-names.js'
+import { logDirectoryName } from '../file-names.js'
 import type { LogDirectory } from '../log/log.js'
 import type { LogContext } from '../log/log-context.js'
 import { markStray } from '../log/stray-directory.js'
@@ -16,9 +15,6 @@ export interface AssignedReplica {
 
 /** Returns undefined if the metadata assigns no replica of the partition to this broker. */
 export type ReplicaLookup = (id: TopicPartition) => AssignedReplica | undefined
-
-/** Returns whether the metadata proves that a stray log is no longer needed. */
-export type ObsoleteCheck = (topicId: string, partition: number) => boolean
 
 /** Returns the logs that must not be opened, each with the reason. */
 export function findStrays(
@@ -76,7 +72,7 @@ function* obsoleteCopies(
 }
 
 /**
- * Renames a directory's stray logs durably, and deletes the obsolete ones.
+ * Renames a directory's stray logs durably.
  *
  * @throws DiskError
  */
@@ -84,31 +80,15 @@ export async function setAside(
   directory: LogDirectory,
   strays: ReadonlyMap<FoundLog, string>,
   context: LogContext,
-  isObsolete: ObsoleteCheck = () => false,
 ): Promise<void> {
   const { disk } = context
   const own = [...strays].filter(([log]) => log.directory === directory)
-  const deleted: string[] = []
   for (const [log, reason] of own) {
     log.directory.checkpoints.beforeRemoval(log)
     // An operator could neither restore nor delete a stray log in memory.
     if (disk.isMemoryStore) disk.remove(log.path)
-    else if (log.topicId !== undefined && isObsolete(log.topicId, log.partition))
-      deleted.push(markDeleted(context, log))
     else markStray(context, log, log.path, reason)
     await yieldToEventLoop(disk)
   }
   if (own.length > 0) disk.syncDirectory(directory.path)
-  for (const path of deleted) await completed((done) => disk.discard(path, done))
-}
-
-/** Renames a log so that the next start completes an interrupted deletion, and returns the new path. */
-function markDeleted({ disk, logger, random }: LogContext, log: FoundLog): string {
-  const path = `${log.directory.path}/${deletedDirectoryName(log.topic, log.partition, uniqueId(random))}`
-  disk.rename(log.path, path)
-  logger.info(
-    { directory: log.path },
-    'Deleting a replica that was removed while the broker was down',
-  )
-  return path
 }

@@ -1,3 +1,4 @@
+import { skipOnWindows } from '../../support/platform.js'
 import fs from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
@@ -5,6 +6,8 @@ import { startCluster } from '../../../src/index.js'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { request } from '../../support/samsa-command.js'
 import { temporaryDirectory } from '../../support/teardown.js'
+
+const SEGMENT = '00000000000000000000.log'
 
 /** Starts two brokers with one replicated record, and stops broker 1. */
 async function withStoppedBroker(t: Test) {
@@ -20,11 +23,14 @@ async function withStoppedBroker(t: Test) {
   const timeoutMs = 10_000
   const topics = [{ name: 'orders', partitions: [{ partitionIndex: 0, replicas: [0] }] }]
   return {
-    cluster,
     stopped,
     path,
     deleteTopic: () => request(port, ApiKey.DeleteTopics, 4, { topicNames: ['orders'], timeoutMs }),
     reassign: () => request(port, ApiKey.AlterPartitionReassignments, 0, { topics, timeoutMs }),
+    readStraySegment: () => {
+      const stray = fs.readdirSync(path('')).find((name) => name.endsWith('-stray'))
+      return fs.readFileSync(path(`${stray}/${SEGMENT}`))
+    },
     /** Starts broker 1, and returns its directories of the topic. */
     logsAfterStart: async () => {
       await stopped.start()
@@ -34,34 +40,33 @@ async function withStoppedBroker(t: Test) {
   }
 }
 
-t.test('a returning broker deletes a deleted topic, but not its restored backup', async (t) => {
-  const { stopped, path, deleteTopic, logsAfterStart } = await withStoppedBroker(t)
-  fs.cpSync(path('orders-0'), path('../backup'), { recursive: true })
-  await deleteTopic()
-  t.strictSame(await logsAfterStart(), [])
+for (const removal of ['deleteTopic', 'reassign'] as const) {
+  t.test(`a returning broker keeps a stray log after a missed ${removal}`, async (t) => {
+    const broker = await withStoppedBroker(t)
+    const segment = fs.readFileSync(broker.path(`orders-0/${SEGMENT}`))
+    await broker[removal]()
+    t.strictSame(await broker.logsAfterStart(), ['orders-0-stray'])
+    await broker.stopped.stop()
+    await broker.stopped.start()
+    t.strictSame(broker.readStraySegment(), segment, 'also after another start')
+  })
+}
 
-  await stopped.stop()
-  fs.renameSync(path('../backup'), path('orders-0'))
+t.test('a linked log becomes a stray link', skipOnWindows('symbolic links need a privilege'), async (t) => {
+  const { path, deleteTopic, logsAfterStart, readStraySegment } = await withStoppedBroker(t)
+  const target = join(temporaryDirectory(t), 'target')
+  fs.renameSync(path('orders-0'), target)
+  fs.symlinkSync(target, path('orders-0'))
+  await deleteTopic()
   t.strictSame(await logsAfterStart(), ['orders-0-stray'])
+  t.strictSame(readStraySegment(), fs.readFileSync(join(target, SEGMENT)))
 })
 
-t.test('a broker without a metadata log deletes nothing', async (t) => {
+t.test('a start completes a removal that release 0.6.0 left unfinished', async (t) => {
   const { path, deleteTopic, logsAfterStart } = await withStoppedBroker(t)
   await deleteTopic()
-  fs.rmSync(path('__cluster_metadata-0'), { recursive: true })
-  t.strictSame(await logsAfterStart(), ['orders-0-stray'])
-})
-
-t.test('a returning broker deletes a reassigned replica', async (t) => {
-  const { reassign, logsAfterStart } = await withStoppedBroker(t)
-  await reassign()
+  fs.writeFileSync(path('.samsa_removing'), '')
+  fs.rmSync(path(`orders-0/${SEGMENT}`))
+  fs.renameSync(path('orders-0'), path(`orders-0.${'a'.repeat(32)}-delete`))
   t.strictSame(await logsAfterStart(), [])
-})
-
-t.test('a reassigned replica is kept if the leader may have lost its records', async (t) => {
-  const { cluster, reassign, logsAfterStart } = await withStoppedBroker(t)
-  await cluster.brokers[0]!.stop()
-  await cluster.brokers[0]!.start()
-  await reassign()
-  t.strictSame(await logsAfterStart(), ['orders-0-stray'])
 })
