@@ -101,7 +101,7 @@ function reportLostEpochs(logs: LogManager, { topicsByName }: MetadataImage, log
     {},
     `The logs of ${listReplicas(names)} have later leader epochs than the metadata, so their replication can stall. ` +
       "Stop the cluster, restore the controllers' latest data, and move each broker's __cluster_metadata-0 out of its log directory. " +
-      'Otherwise, read the logs with samsa decode --export and import them into a new cluster',
+      'Otherwise, read the logs and their stray logs with samsa decode --export, and import them into a new cluster',
   )
 }
 

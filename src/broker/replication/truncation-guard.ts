@@ -5,6 +5,10 @@ import type { Partition } from '../partition.js'
 import type { ElectionHistory } from './election-history.js'
 import { hasOtherLastBatch } from './last-batch-check.js'
 
+/** A leader that has copied a compacted log lacks the epochs of the removed records, which looks like a divergence. */
+const COMPACTION_NOTE =
+  'Compaction may have replaced them with newer values, so compare them with the topic before you restore any.'
+
 export interface TruncationGuardOptions {
   readonly elections: ElectionHistory
   readonly logger: Logger
@@ -67,8 +71,6 @@ export class TruncationGuard {
 
   #mayLoseCommitted(partition: Partition, from: number): boolean {
     const { log } = partition
-    // A leader that has copied a compacted log lacks the epochs of its removed records, although they were committed.
-    if (log.config.compact && this.#isLeaderTrusted(partition, log.nextOffset - 1)) return false
     // The high watermark can only prove a commit. It lags, especially after a crash.
     return from < log.highWatermark || !this.#isLeaderTrusted(partition, from)
   }
@@ -104,9 +106,14 @@ export class TruncationGuard {
       const reason = isInMemory ? 'the log is in memory' : 'unclean.leader.election.enable is true'
       logger.warn(fields, `${problem} Discarding them, because ${reason}`)
     } else {
-      log.copyToStrayLog(firstOffset, (strayLog) => {
-        const remedy = describeRecovery(log.topic, strayLog)
-        logger.error({ ...fields, strayLog }, `${problem} They are kept in a stray log. ${remedy}`)
+      log.copyToStrayLog(firstOffset, (strayLog, bytes) => {
+        const sentences = [
+          problem,
+          ...(log.config.compact ? [COMPACTION_NOTE] : []),
+          `They are kept in a stray log of ${bytes} bytes. To remove it, delete its directory.`,
+          describeRecovery(log.topic, strayLog),
+        ]
+        logger.error({ ...fields, strayLog, bytes }, sentences.join(' '))
       })
     }
     this.#copies.set(log, { leaderEpoch, firstOffset })

@@ -12,6 +12,7 @@ import {
 } from '../file-names.js'
 import type { LogContext } from '../log/log-context.js'
 import { decodePartitionMetadata } from '../log/log-files.js'
+import { describeStrayRemedies } from '../log/stray-directory.js'
 import type { DataDirectory } from './data-directory.js'
 import { linkedLogFiles } from './log-removal.js'
 
@@ -53,7 +54,7 @@ export async function findLogs(
       for (const each of [...linkedLogFiles(disk, path), path]) disk.remove(each)
       await yieldToEventLoop(disk)
     } else if (name.endsWith(STRAY_DIRECTORY_SUFFIX)) {
-      logger.warn({ directory: path }, 'Found a stray log; delete it if its records are not needed')
+      logger.warn({ directory: path }, `Found a stray log. ${describeStrayRemedies(path)}`)
     } else if (name !== 'lost+found') {
       logger.warn({ directory: path }, 'Ignoring a directory that is not a partition log')
     }

@@ -250,7 +250,7 @@ export interface Log {
    *
    * @throws Error if the disk has no space for the copy, which leaves the log online; KafkaError if it is offline
    */
-  copyToStrayLog(offset: number, onCopied: (path: string) => void): void
+  copyToStrayLog(offset: number, onCopied: (path: string, bytes: number) => void): void
   /** Empties the log and restarts it at `offset`, for a follower that is too far behind or a raft snapshot. */
   truncateFullyAndStartAt(offset: number, done: LogCallback): void
   /**

@@ -31,6 +31,7 @@ import { LogTruncation } from './log-truncation.js'
 import { LogWriter } from './log-writer.js'
 import { writeDerivedFiles } from './small-log.js'
 import { requireSpaceForCopy, writeStrayCopy } from './stray-copy.js'
+import { segmentBytesIn } from './stray-directory.js'
 
 /**
  * The disk-based {@link Log}. It delegates reading, writing and pruning, and serializes the operations that
@@ -259,11 +260,13 @@ export class PartitionLog implements Log, AvailabilityOwner {
     this.#truncate((truncation) => truncation.truncateFullyAndStartAt(offset), done)
   }
 
-  copyToStrayLog(offset: number, onCopied: (path: string) => void): void {
+  copyToStrayLog(offset: number, onCopied: (path: string, bytes: number) => void): void {
     this.availability.requireOnline()
     this.availability.attempt(() => requireSpaceForCopy(this.#context.disk, this, offset))
-    const copy = async (): Promise<void> =>
-      onCopied(await writeStrayCopy(this.#context, this, offset))
+    const copy = async (): Promise<void> => {
+      const path = await writeStrayCopy(this.#context, this, offset)
+      onCopied(path, segmentBytesIn(this.#context.disk, path))
+    }
     this.#exclusively(copy, () => {})
   }
 

@@ -1,5 +1,6 @@
 import t from 'tap'
 import { type Disk, DiskError } from '../../../src/env/disk/disk.js'
+import { silentLogger } from '../../../src/env/logger.js'
 import { ErrorCode } from '../../../src/protocol/errors.js'
 import { openLogManager } from '../../../src/storage/directories/disk-log-manager.js'
 import { completed } from '../../../src/util/completed.js'
@@ -125,4 +126,17 @@ t.test('only a log that the broker has not removed itself counts as deleted', as
   disk.remove(recreated.directory)
   const restarted = await openLogManager(options)
   t.strictSame([...restarted.takeInventory().deleted.keys()], ['orders-0'])
+})
+
+t.test('the warning about a stray log gives its reason, size and remedies', async (t) => {
+  const { options, manager, log } = await open()
+  const batch = batchOf(['a'])
+  await append(log, batch)
+  await manager.close()
+  const warnings: string[] = []
+  const logger = { ...silentLogger, warn: (_: object, text: string) => warnings.push(text) }
+  const restarted = await openLogManager({ ...options, logger })
+  await restarted.start(() => undefined)
+  t.match(`${warnings}`, new RegExp(`because the metadata does not assign.* ${batch.length} bytes`))
+  t.match(`${warnings}`, /delete its directory.*samsa decode "\/data\/orders-0\.\w+-stray"$/)
 })

@@ -8,7 +8,7 @@ import type { PartitionLog } from '../../../../src/storage/log/partition-log.js'
 import { assertInvariant } from '../../../support/broken-invariant.js'
 import type { Counters } from '../counters.js'
 import type { BatchListener } from '../observer.js'
-import { describeBatch, readBatches } from './batch.js'
+import { describeBatch, readBatches, recordsIn } from './batch.js'
 import { checkLastStableOffset } from './check-last-stable-offset.js'
 import { checkRecords } from './check-records.js'
 import { checkRetention } from './check-retention.js'
@@ -71,11 +71,17 @@ export class ReplicaChecker {
     }
   }
 
-  /** Describes the first committed batch that the log has from `offset` on, if any. */
+  /**
+   * Describes the first committed batch from `offset` on that every leader must have. A leader that has copied a
+   * compacted log lacks the epochs of the removed batches, so its followers may set those aside.
+   */
   findCommittedFrom(offset: number): string | undefined {
     const found = readBatches(this.log, offset, this.log.logEndOffset).find((batch) => {
-      const committed = this.history.entries[lastOffset(batch, 0)]?.batch
-      return committed && partitionLeaderEpoch(committed, 0) === partitionLeaderEpoch(batch, 0)
+      if (lastOffset(batch, 0) >= this.history.endOffset) return false
+      if ([...recordsIn(batch)].every((record) => this.history.isCompactable(record.offset)))
+        return false
+      const committed = this.history.entries[lastOffset(batch, 0)]!.batch
+      return partitionLeaderEpoch(committed, 0) === partitionLeaderEpoch(batch, 0)
     })
     return found && `${this.name} has the committed ${describeBatch(found)}`
   }

@@ -4,8 +4,9 @@ import type { ElectionHistory } from '../../../../src/broker/replication/electio
 import { TruncationGuard } from '../../../../src/broker/replication/truncation-guard.js'
 import { silentLogger } from '../../../../src/env/logger.js'
 
-/** Truncates a committed log whose offset N has the epoch N, and returns the steps. */
-async function truncate(compact: boolean, firstTrustedEpoch: number): Promise<string[]> {
+/** Truncates a committed log whose offset N has the epoch N, and returns the steps and the report. */
+async function truncate(compact: boolean, firstTrustedEpoch: number) {
+  let message = ''
   const steps: string[] = []
   const log = {
     config: { compact },
@@ -13,7 +14,10 @@ async function truncate(compact: boolean, firstTrustedEpoch: number): Promise<st
     highWatermark: 4,
     nextOffset: 4,
     epochForOffset: (offset: number) => offset,
-    copyToStrayLog: (offset: number) => steps.push(`copy from ${offset}`),
+    copyToStrayLog: (offset: number, onCopied: (path: string, bytes: number) => void) => {
+      steps.push(`copy from ${offset}`)
+      onCopied('copy', 150)
+    },
     truncateTo: (offset: number) => steps.push(`truncate to ${offset}`),
   }
   const partition = {
@@ -24,22 +28,31 @@ async function truncate(compact: boolean, firstTrustedEpoch: number): Promise<st
     truncateLog: async (change: (target: typeof log) => void) => change(log),
   }
   const elections = { firstTrustedEpoch: () => firstTrustedEpoch } as unknown as ElectionHistory
-  const guard = new TruncationGuard({ elections, logger: silentLogger, isInMemory: false })
+  const error = (_: object, text: string) => {
+    message = text
+  }
+  const guard = new TruncationGuard({
+    elections,
+    logger: { ...silentLogger, error },
+    isInMemory: false,
+  })
   await guard.truncateTo(partition as unknown as Partition, 2)
-  return steps
+  return { steps, message }
 }
 
-t.test('a compacted log needs no copy if the leader must have had its last record', async (t) => {
-  t.strictSame(await truncate(true, 3), ['truncate to 2'])
+t.test('committed records are copied for any leader and cleanup policy', async (t) => {
+  for (const compact of [true, false]) {
+    for (const firstTrustedEpoch of [0, 3, 4]) {
+      const { steps } = await truncate(compact, firstTrustedEpoch)
+      t.strictSame(steps, ['copy from 2', 'truncate to 2'])
+    }
+  }
 })
 
-t.test('a compacted log is copied after a later election that can lose records', async (t) => {
-  t.strictSame(await truncate(true, 4), ['copy from 2', 'truncate to 2'])
+t.test('the report gives the size, the remedies, and compaction as a possible cause', async (t) => {
+  for (const compact of [true, false]) {
+    const { message } = await truncate(compact, 0)
+    t.match(message, /stray log of 150 bytes.*delete its directory.*samsa decode --export "copy"/)
+    t.equal(/compaction/i.test(message), compact)
+  }
 })
-
-t.test(
-  'committed records of an uncompacted log are copied even for a trusted leader',
-  async (t) => {
-    t.strictSame(await truncate(false, 0), ['copy from 2', 'truncate to 2'])
-  },
-)
