@@ -2,6 +2,7 @@ import {
   baseOffset,
   batchesOf,
   checksum,
+  deleteHorizonMs,
   isChecksumValid,
   lastOffset,
   maxTimestamp,
@@ -40,5 +41,7 @@ function differ(one: Buffer, other: Buffer, isCompacted: boolean): boolean {
   if (differsIn(baseOffset) || differsIn(lastOffset)) return true
   // Each replica compacts its log independently, which removes records and rewrites headers.
   if (differsIn(recordsCount)) return false
-  return differsIn(isCompacted ? maxTimestamp : checksum)
+  // A delete horizon remains when the topic's policy no longer includes compaction.
+  const mayBeRewritten = isCompacted || deleteHorizonMs(one, 0) !== deleteHorizonMs(other, 0)
+  return differsIn(mayBeRewritten ? maxTimestamp : checksum)
 }
