@@ -23,11 +23,12 @@ export function rejectClusterMember(disk: Disk, directory: string, nodeId: strin
   if (wasSoleVoter && !hasSeparateBrokers) return
   const remedy =
     brokers > 0
-      ? `Start the cluster with --brokers ${brokers} --data-dir ${parent}`
-      : 'Start the node with its own configuration, which names the controllers'
+      ? `start the cluster with --brokers ${brokers} --data-dir ${parent}`
+      : 'start the node with its own configuration, which names the controllers'
   throw new Error(
-    `${directory} belongs to node ${nodeId} of a larger cluster, and starting it alone would damage that cluster. ${remedy}. ` +
-      `To use its data separately, start a copy of the directory with --set controller.quorum.voters=${nodeId}@localhost:9093`,
+    `${directory} belongs to node ${nodeId} of a larger cluster, and starting it alone would damage that cluster. ` +
+      `To use its data separately, start a copy of the directory with --set controller.quorum.voters=${nodeId}@localhost:9093 ` +
+      `and leave this one unchanged. To rejoin the cluster, which updates this directory, ${remedy}`,
   )
 }
 

@@ -91,7 +91,14 @@ t.test("a broker's metadata has diverged from the controller's", async (t) => {
 t.test("a node's directory without its configuration", async (t) => {
   const w = new Workspace(t, stored)
   w.move('data/broker-1', 'node')
-  await follow(t, w, await w.refusal('--port 0 --data-dir node'), {
+  const message = await w.refusal('--port 0 --data-dir node')
+  t.match(message, /start a copy.*own configuration/, 'the remedy that changes nothing is first')
+  await follow(t, w, message, {
+    'start a copy': async (t, w) => {
+      w.copy('node', 'copy')
+      const [setting] = /--set controller.quorum.voters=\S+/.exec(message)!
+      t.equal(await w.values(`--port 0 --data-dir copy ${setting}`), 'abc')
+    },
     'with its own configuration': async (t, w) => {
       w.move('node', 'data/broker-1')
       t.equal(await valuesOfCluster(w), 'abc')
