@@ -39,13 +39,10 @@ import type { MetadataQuorum } from './metadata-quorum.js'
 import { metadataLoaded } from './metadata-waiters.js'
 import { startCoordinators } from './node-coordinators.js'
 import { NodeReplication } from './node-replication.js'
-import { type ClusterLog, DRAIN_MS, type ServerOptions, SharedServer } from './shared-server.js'
+import { type ClusterLog, type ServerOptions, SharedServer } from './shared-server.js'
 import { requireSupported } from './supported-config.js'
 
-/**
- * Long enough for a controller election. The last node of a cluster finds no controller, and must still exit well
- * within the 10 s after which Docker kills it.
- */
+/** Long enough for a controller election. The last node of a cluster finds no controller, and waits this long. */
 const CONTROLLED_SHUTDOWN_MS = 4000
 
 /**
@@ -197,7 +194,7 @@ export class BrokerServer {
       // In a cluster, hand over leadership while this broker can still name the new leaders. A single broker serves
       // requests until the end.
       if (services.metadata.brokers.size > 1) await this.#drainAndLeaveCluster()
-      const closed = server.close(DRAIN_MS)
+      const closed = shared.closeSockets(server)
       services.replicas.close()
       services.transactions.close()
       services.shares.close()
@@ -214,7 +211,9 @@ export class BrokerServer {
     // Logs in memory have no stray copies, and a simulated kill has closed the lifecycle.
     if (!isEnabled || disk.isMemoryStore || this.lifecycle.isClosed) return this.#leaveCluster()
     const brokers = connectToBrokers(this.#shared, metadata, 'shutdown')
-    const drain = new ReplicationDrain(replicas, brokers, nodeId, clocks.pacing)
+    const drain = new ReplicationDrain(replicas, brokers, nodeId, clocks.pacing, (timeoutMs) =>
+      this.#shared.shutdownHooks.limitWait(timeoutMs),
+    )
     await drain.finishLeading()
     await this.#leaveCluster()
     await drain.finishFollowing()
@@ -224,7 +223,7 @@ export class BrokerServer {
   /** Stops heartbeats. Without a controlled shutdown, leadership moves only when the session expires. */
   async #leaveCluster(): Promise<void> {
     if (this.#shared.startConfig.get('controlled.shutdown.enable')) {
-      await this.lifecycle.shutdown(CONTROLLED_SHUTDOWN_MS)
+      await this.lifecycle.shutdown(this.#shared.shutdownHooks.limitWait(CONTROLLED_SHUTDOWN_MS))
     } else this.lifecycle.close()
   }
 

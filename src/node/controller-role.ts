@@ -26,7 +26,7 @@ import { ControllerRegistration, configuredEndpoints } from './controller-regist
 import { openListeners } from './endpoints.js'
 import { configHandlers, forwardedHandlers, tokenHandlers } from './forwarded-apis.js'
 import { openQuorumVoters } from './quorum-voters.js'
-import { type ClusterLog, DRAIN_MS, type SharedServer } from './shared-server.js'
+import type { ClusterLog, SharedServer } from './shared-server.js'
 
 /** The controller role of a node (Kafka's `ControllerServer`). */
 export class ControllerRole {
@@ -89,7 +89,7 @@ export class ControllerRole {
       shutdownHooks.add(() => {
         // Resigning completes parked Fetch requests, so that their connections can close.
         raft.resign(raft.leaderAndEpoch.epoch)
-        return sockets.close(DRAIN_MS)
+        return shared.closeSockets(sockets)
       })
     }
     const channel = shared.controllerChannel(

@@ -54,10 +54,11 @@ import { type MetadataQuorum, openMetadataQuorum } from './metadata-quorum.js'
 import { metadataLoaded } from './metadata-waiters.js'
 import type { NodeConfiguration } from './node-properties.js'
 import { dynamicLimits } from './server-limits.js'
+import { ShutdownHooks } from './shutdown-hooks.js'
 
 const NO_SETTINGS: ReadonlyMap<string, string> = new Map()
 /** Time that in-flight requests get to complete during shutdown, in ms. */
-export const DRAIN_MS = 2000
+const DRAIN_MS = 2000
 /** Timeout of a request to the active controller, in ms. */
 const CONTROLLER_TIMEOUT_MS = 5000
 
@@ -161,7 +162,7 @@ export class SharedServer {
     const environment = { clocks, random, logger, credentials, certificateOverride }
     this.security = new NodeSecurity(this.config, environment)
     this.quotas = new ClientQuotas(clocks.pacing, this.startConfig)
-    this.shutdownHooks = new ShutdownHooks(options.logger)
+    this.shutdownHooks = new ShutdownHooks(options.logger, clocks.pacing)
     // Closed last, because the cleaner needs it until the logs are closed.
     this.shutdownHooks.add(() => options.executor.close())
   }
@@ -209,8 +210,13 @@ export class SharedServer {
     })
     sockets.frameListener = this.options.frameListener
     this.#socketServers.push(sockets)
-    this.shutdownHooks.add(() => sockets.close(DRAIN_MS))
+    this.shutdownHooks.add(() => this.closeSockets(sockets))
     return sockets
+  }
+
+  /** Closes a socket server, after a limited wait for its in-flight requests. */
+  closeSockets(sockets: SocketServer): Promise<void> {
+    return sockets.close(this.shutdownHooks.limitWait(DRAIN_MS))
   }
 
   /** Replaces the frame listener of all roles. */
@@ -331,7 +337,8 @@ export class SharedServer {
       security: this.security.controllerClient,
       onFault: (error) => this.fault(error),
     })
-    this.shutdownHooks.add(() => quorum.raft.close())
+    const timeoutMs = this.startConfig.get('controller.quorum.request.timeout.ms')
+    this.shutdownHooks.add(() => quorum.raft.close(this.shutdownHooks.limitWait(timeoutMs)))
     return quorum
   }
 
@@ -438,33 +445,5 @@ class NodeFailure {
       this.#onFailure = reject
       awaited.then(resolve, reject)
     })
-  }
-}
-
-/** Stops a node's components in the reverse order of their start. */
-class ShutdownHooks {
-  readonly #hooks: (() => void | Promise<void>)[] = []
-  #closing: Promise<void> | undefined
-
-  constructor(private readonly logger: Logger) {}
-
-  add(hook: () => void | Promise<void>): void {
-    this.#hooks.push(hook)
-  }
-
-  /** Runs every hook once, even if some fail. */
-  run(): Promise<void> {
-    this.#closing ??= this.#run()
-    return this.#closing
-  }
-
-  async #run(): Promise<void> {
-    for (const hook of this.#hooks.splice(0).reverse()) {
-      try {
-        await hook()
-      } catch (error) {
-        this.logger.error({ err: error }, 'Error while shutting down a node component')
-      }
-    }
   }
 }

@@ -312,17 +312,17 @@ export class RaftDriver implements RaftClient {
     }
   }
 
-  async close(): Promise<void> {
+  /** Waits up to `timeoutMs` for the handover of leadership, and then flushes and closes the log. */
+  async close(
+    timeoutMs = (this.#options.config ?? defaultRaftConfig).requestTimeoutMs,
+  ): Promise<void> {
     if (this.#stopped) return
     await new Promise<void>((resolve) => {
       const { pacing } = this.#options.clocks
-      const timeout = pacing.after(
-        (this.#options.config ?? defaultRaftConfig).requestTimeoutMs,
-        () => {
-          this.#onDrained = undefined
-          resolve()
-        },
-      )
+      const timeout = pacing.after(timeoutMs, () => {
+        this.#onDrained = undefined
+        resolve()
+      })
       this.#onDrained = () => {
         timeout.cancel()
         resolve()

@@ -33,6 +33,8 @@ export class ReplicationDrain {
     private readonly brokers: OtherBrokers,
     private readonly nodeId: number,
     private readonly clock: Clock,
+    /** Shortens a timeout in ms to the deadline of the whole shutdown. */
+    private readonly limitWait: (timeoutMs: number) => number,
   ) {}
 
   /** Rejects further appends, and waits for the followers. Call it before leadership moves. */
@@ -126,7 +128,7 @@ export class ReplicationDrain {
 
   async #waitWhile(timeoutMs: number, isPending: () => boolean): Promise<void> {
     const { clock } = this
-    const deadlineMs = clock.monotonicMs() + timeoutMs
+    const deadlineMs = clock.monotonicMs() + this.limitWait(timeoutMs)
     while (clock.monotonicMs() < deadlineMs && isPending()) await pause(clock, POLL_MS)
   }
 }

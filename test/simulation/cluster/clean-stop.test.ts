@@ -1,4 +1,5 @@
 import t from 'tap'
+import type { BrokerServer } from '../../../src/node/broker-server.js'
 import { ErrorCode } from '../../../src/protocol/errors.js'
 import { buildBatch } from '../../../src/protocol/records/index.js'
 import { ProduceRequest, ProduceResponse } from '../../../src/protocol/schema/produce.js'
@@ -61,4 +62,43 @@ t.test('a leader does not wait for an eligible replica that has stopped', async 
   await world.pass(1_000)
   t.equal((await world.run(produce(1))).errorCode, ErrorCode.NONE)
   t.ok(await stopsWithoutTimeout(leader))
+})
+
+t.test('the waits of a stop for an unresponsive node share one deadline', async (t) => {
+  const roles = Array.from({ length: 3 }, () => 'broker,controller' as const)
+  // Kafka's defaults, with which the node stays in the cluster during the stop.
+  const settings = {
+    'broker.session.timeout.ms': 9_000,
+    'replica.lag.time.max.ms': 30_000,
+    'controller.quorum.request.timeout.ms': 2_000,
+  }
+  const cluster = new SimulatedCluster({ seed: 1, roles, settings })
+  const { world, machines } = cluster
+  await cluster.start()
+  const client = new Client(cluster, 'client')
+  await world.run(client.createTopic('orders', 3, 3, { 'min.insync.replicas': 3 }))
+  await world.pass(1_500)
+  const active = machines.find(
+    ({ process }) => (process!.server as BrokerServer).isActiveController,
+  )!
+  const paused = machines.find((each) => each !== active)!
+  for (const { name } of machines) world.network.cut(paused.name, name)
+  const led = active.broker!.replicas.onlinePartitions().find(({ isLeader }) => isLeader)!
+  const records = buildBatch({ records: [{ value: Buffer.from('v') }], timestamp: client.now() })
+  const { id } = active.broker!.metadata.topicsByName.get('orders')!
+  const topicData = [
+    { name: 'orders', topicId: id, partitionData: [{ index: led.partition, records }] },
+  ]
+  await world.run(
+    client.request(active.id, ProduceRequest, ProduceResponse, {
+      acks: 1,
+      timeoutMs: 1_000,
+      topicData,
+    }),
+  )
+  const { clock } = active.process!
+  const startMs = clock.monotonicMs()
+  await world.run(active.close())
+  t.equal(Math.floor((clock.monotonicMs() - startMs) / 1000), 7, 'simulated seconds')
+  t.ok(active.withDisk((disk) => disk.stat('/data/.kafka_cleanshutdown')))
 })
