@@ -9,6 +9,12 @@ export function asResponseError(error: KafkaError): KafkaError {
   return code === error.code ? error : new KafkaError(code, undefined, { cause: error })
 }
 
+/** Returns whether an operation failed because this broker has lost the partition's leadership, or is handing it over. */
+export function isLeadershipLoss(error: unknown): boolean {
+  if (!(error instanceof KafkaError)) return false
+  return error.code === ErrorCode.NOT_COORDINATOR || error.code === ErrorCode.NOT_LEADER_OR_FOLLOWER
+}
+
 /** Returns the error message for a response, or null if it adds nothing to the code. */
 export function messageOf({ code, message }: KafkaError): string | null {
   return code === ErrorCode.UNKNOWN_SERVER_ERROR || message === errorName(code) ? null : message

@@ -6,6 +6,7 @@ import { TRANSACTION_STATE_TOPIC } from '../../coordinator/transaction/transacti
 import type { Logger } from '../../env/logger.js'
 import type { BrokerConfig } from '../../metadata/config/broker-config.js'
 import { isCaseCollision } from '../../metadata/topic-name.js'
+import { failureFields } from '../../network/failure-fields.js'
 import type { RequestContext } from '../../network/handler.js'
 import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.js'
 import type {
@@ -119,7 +120,7 @@ export async function createInternalTopic(
     )
     logFailures(response.topics, logger)
   } catch (error) {
-    logger.warn({ topic: name, err: error }, 'Failed to create internal topic')
+    logger.warn({ topic: name, ...failureFields(error) }, 'Failed to create internal topic')
   }
 }
 

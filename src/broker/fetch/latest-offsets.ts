@@ -5,6 +5,7 @@ import type {
 } from '../../coordinator/group/share/offset-descriptions.js'
 import type { Logger } from '../../env/logger.js'
 import type { MetadataImage } from '../../metadata/image.js'
+import { failureFields } from '../../network/failure-fields.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import { ListOffsetsRequest, ListOffsetsResponse } from '../../protocol/schema/list-offsets.js'
 import type { TopicPartition } from '../../protocol/topic-partition.js'
@@ -69,7 +70,10 @@ export class LeadersLatestOffsets implements LatestOffsets {
         return { errorCode: of.errorCode as ErrorCode, offset: of.offset ?? -1 }
       })
     } catch (error) {
-      logger.warn({ brokerId: leader, err: error }, 'Failed to list the latest offsets on a broker')
+      logger.warn(
+        { brokerId: leader, ...failureFields(error) },
+        'Failed to list the latest offsets on a broker',
+      )
       const code = error instanceof KafkaError ? error.code : ErrorCode.NETWORK_EXCEPTION
       return partitions.map(() => unknown(code))
     }

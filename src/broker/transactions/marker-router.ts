@@ -8,6 +8,7 @@ import type {
 import type { Logger } from '../../env/logger.js'
 import type { MetadataImage } from '../../metadata/image.js'
 import { NO_LEADER } from '../../metadata/topic.js'
+import { failureFields } from '../../network/failure-fields.js'
 import { ErrorCode } from '../../protocol/errors.js'
 import {
   WriteTxnMarkersRequest,
@@ -96,7 +97,7 @@ export class MarkerRouter implements TransactionMarkerChannel {
         ?.send(WriteTxnMarkersRequest, WriteTxnMarkersResponse, LATEST_VERSION, { markers })
       return response?.markers ?? []
     } catch (error) {
-      logger.warn({ brokerId, err: error }, 'Failed to send transaction markers')
+      logger.warn({ brokerId, ...failureFields(error) }, 'Failed to send transaction markers')
       return []
     }
   }

@@ -1,6 +1,7 @@
 import { type ControllerChannel, OWN_REQUEST } from '../../controller/channel.js'
 import type { Logger } from '../../env/logger.js'
 import type { MetadataImage } from '../../metadata/image.js'
+import { failureFields } from '../../network/failure-fields.js'
 import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.js'
 
 /** The next block is requested when this fraction of the current one is used. */
@@ -79,7 +80,7 @@ export class ProducerIdManager {
       .then(
         () => true,
         (error: unknown) => {
-          this.#options.logger.warn({ err: error }, 'Failed to allocate a producer id block')
+          this.#options.logger.warn(failureFields(error), 'Failed to allocate a producer id block')
           return false
         },
       )

@@ -6,6 +6,7 @@ import type {
 import { TRANSACTION_STATE_TOPIC } from '../../coordinator/transaction/transaction-config.js'
 import type { Logger } from '../../env/logger.js'
 import type { MetadataImage } from '../../metadata/image.js'
+import { failureFields } from '../../network/failure-fields.js'
 import type { Input } from '../../protocol/codec/index.js'
 import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.js'
 import {
@@ -130,7 +131,7 @@ export class TransactionCoordinators {
       return response ?? { errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE }
     } catch (error) {
       logger.warn(
-        { brokerId, err: error },
+        { brokerId, ...failureFields(error) },
         `Transaction coordinator on broker ${brokerId} is unreachable`,
       )
       return { errorCode: error instanceof KafkaError ? error.code : ErrorCode.NETWORK_EXCEPTION }

@@ -1,5 +1,6 @@
 import type { Logger } from '../../env/logger.js'
 import type { Clocks } from '../../env/time/clock.js'
+import { failureFields } from '../../network/failure-fields.js'
 import { asKafkaError } from '../../network/unexpected-error.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import {
@@ -12,6 +13,7 @@ import { CommitQueue } from '../../storage/log/commit-queue.js'
 import type { TransactionContext } from '../../storage/log/log.js'
 import { invariant } from '../../util/invariant.js'
 import { Queue } from '../../util/queue.js'
+import { isLeadershipLoss } from '../response-error.js'
 import type { CoordinatorLog } from './coordinator-log.js'
 import { LogReplay, type ReplayLimits } from './log-replay.js'
 import { type CoordinatorRecordTypes, encodeCoordinatorRecords } from './record.js'
@@ -224,9 +226,12 @@ export class PartitionCoordinator<S extends StateMachine> {
 
   #schedule(key: string, name: string, operation: Operation<void>): void {
     this.#run(operation, undefined, true).catch((error: unknown) => {
-      if (error instanceof KafkaError && error.code === ErrorCode.NOT_COORDINATOR) return
+      if (isLeadershipLoss(error)) return
       const { log, logger } = this.options
-      logger.warn({ log: log.name, key, err: error }, `coordinator operation "${name}" failed`)
+      logger.warn(
+        { log: log.name, key, ...failureFields(error) },
+        `coordinator operation "${name}" failed`,
+      )
     })
   }
 

@@ -1,6 +1,7 @@
 import type { Logger } from '../../env/logger.js'
 import type { Clock } from '../../env/time/clock.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import { failureFields } from '../../network/failure-fields.js'
+import { isLeadershipLoss } from '../response-error.js'
 import type { CoordinatorRuntime } from '../runtime/coordinator-runtime.js'
 import { PeriodicTasks } from '../runtime/periodic-tasks.js'
 import type { Outcome } from '../runtime/state-machine.js'
@@ -94,7 +95,10 @@ export class ShareMaintenance {
 
   /** Logs the failure. The next run retries. */
   #logFailure(details: object, error: unknown): void {
-    if (error instanceof KafkaError && error.code === ErrorCode.NOT_COORDINATOR) return
-    this.options.logger.warn({ ...details, err: error }, 'share state maintenance failed')
+    if (isLeadershipLoss(error)) return
+    this.options.logger.warn(
+      { ...details, ...failureFields(error) },
+      'share state maintenance failed',
+    )
   }
 }

@@ -1,6 +1,7 @@
 import type { Logger } from '../../env/logger.js'
 import type { Clock } from '../../env/time/clock.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import { failureFields } from '../../network/failure-fields.js'
+import { isLeadershipLoss } from '../response-error.js'
 import type { CoordinatorRuntime } from '../runtime/coordinator-runtime.js'
 import { PeriodicTasks } from '../runtime/periodic-tasks.js'
 import type { ProducerIds } from './decisions.js'
@@ -80,7 +81,10 @@ export class TransactionCleanups {
 
   /** Logs the failure. The next run retries. */
   #logFailure(transactionalId: string, error: unknown): void {
-    if (error instanceof KafkaError && error.code === ErrorCode.NOT_COORDINATOR) return
-    this.options.logger.warn({ transactionalId, err: error }, 'transaction cleanup failed')
+    if (isLeadershipLoss(error)) return
+    this.options.logger.warn(
+      { transactionalId, ...failureFields(error) },
+      'transaction cleanup failed',
+    )
   }
 }

@@ -1,4 +1,5 @@
 import type { Random } from '../../../env/random.js'
+import { failureFields } from '../../../network/failure-fields.js'
 import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
 import type { JoinGroupRequest } from '../../../protocol/schema/join-group.js'
 import { asResponseError } from '../../response-error.js'
@@ -328,7 +329,7 @@ class StaticRejoin {
     const { groupId } = group
     if (groups.get(groupId) !== group || group.member(member.memberId) !== member) return
     logger.warn(
-      { groupId, memberId: member.memberId, err: error },
+      { groupId, memberId: member.memberId, ...failureFields(error) },
       'failed to persist the new id of a static member; reverting',
     )
     member.completeJoin(joinError(asResponseError(error).code, UNKNOWN_MEMBER_ID))

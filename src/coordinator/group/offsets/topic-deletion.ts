@@ -1,4 +1,5 @@
 import type { Logger } from '../../../env/logger.js'
+import { failureFields } from '../../../network/failure-fields.js'
 import { partitionForKey } from '../../partition-for-key.js'
 import type { CoordinatorRuntime } from '../../runtime/coordinator-runtime.js'
 import { type GroupStateMachine, MAX_TOMBSTONES } from '../group-state-machine.js'
@@ -51,7 +52,10 @@ async function deleteOffsets(
         return { records, response: undefined, isSplittable: true }
       })
     } catch (error) {
-      logger.warn({ groupId, err: error }, 'failed to delete the offsets of deleted topics')
+      logger.warn(
+        { groupId, ...failureFields(error) },
+        'failed to delete the offsets of deleted topics',
+      )
       return
     }
     if (count < MAX_TOMBSTONES) return
@@ -71,6 +75,9 @@ async function removeShareTopics(
       share.offsets.onTopicsDeleted(groupId, topicIds),
     )
   } catch (error) {
-    logger.warn({ groupId, err: error }, 'failed to remove deleted topics from a share group')
+    logger.warn(
+      { groupId, ...failureFields(error) },
+      'failed to remove deleted topics from a share group',
+    )
   }
 }

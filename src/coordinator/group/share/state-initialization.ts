@@ -1,3 +1,4 @@
+import { failureFields } from '../../../network/failure-fields.js'
 import { ErrorCode, errorName } from '../../../protocol/errors.js'
 import type { CoordinatorRecord } from '../../runtime/record.js'
 import { EMPTY_OUTCOME, type Outcome } from '../../runtime/state-machine.js'
@@ -72,7 +73,7 @@ export class StateInitialization {
       })
       .catch((error: unknown) => {
         const message = 'failed to initialize share partitions'
-        this.services.logger.error({ groupId, err: error }, message)
+        this.services.logger.error({ groupId, ...failureFields(error) }, message)
       })
   }
 

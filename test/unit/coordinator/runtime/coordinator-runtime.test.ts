@@ -327,3 +327,21 @@ const bytesOf = (record: CoordinatorRecord) => encodeCoordinatorRecords(groupRec
 function batchOf(record: CoordinatorRecord): Buffer {
   return buildBatch({ records: [bytesOf(record)] })
 }
+
+t.test('a failed internal write is logged by its cause', async (t) => {
+  const warningsAfter = async (code: ErrorCode): Promise<string[]> => {
+    const warnings: string[] = []
+    const warn = (fields: object) => warnings.push('err' in fields ? 'stack trace' : 'reason')
+    const { log, journal } = start(undefined, { ...silentLogger, warn })
+    log.appendError = new KafkaError(code)
+    journal().context.schedule('own', 'internal write', () => ({
+      ...journal().write('a'),
+      response: undefined,
+    }))
+    await settle()
+    return warnings
+  }
+  t.strictSame(await warningsAfter(ErrorCode.NOT_LEADER_OR_FOLLOWER), [])
+  t.strictSame(await warningsAfter(ErrorCode.NOT_ENOUGH_REPLICAS), ['reason'])
+  t.strictSame(await warningsAfter(ErrorCode.CORRUPT_MESSAGE), ['stack trace'])
+})
