@@ -100,6 +100,8 @@ class LogLoader {
     // Like Kafka, assume that a log that was closed cleanly without a snapshot has no producers.
     if (hadCleanShutdown && !hadSnapshots) this.#producers.clear(this.#logEndOffset)
     else if (!this.#hasProducers) yield* this.#loadProducers(logStartOffset)
+    // Kafka reloads the recovered state from a snapshot, which omits expired producers.
+    else this.#producers.removeExpired(context.clock.now())
     return {
       segments: this.#segments,
       epochs: this.#epochs,

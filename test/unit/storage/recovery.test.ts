@@ -328,3 +328,20 @@ t.test('recovery works on real files', async (t) => {
   )
   await second.manager.close()
 })
+
+t.test('recovery expires old producers, unless they have an open transaction', async (t) => {
+  const old = { producerEpoch: 0, baseSequence: 0, timestamp: START_MS - 25 * 3_600_000 }
+  const disk = await diskAfterCrash(async (log) => {
+    await append(log, batchOf(['a'], { ...old, producerId: 1 }))
+    await append(log, batchOf(['b'], { ...old, producerId: 2, transactional: true }))
+    await append(log, batchOf(['c'], { ...old, producerId: 3, timestamp: START_MS }))
+  })
+  const { log, manager } = await open(disk)
+  t.strictSame(
+    log.activeProducers().map(({ producerId }) => producerId),
+    [2, 3],
+  )
+  await append(log, batchOf(['d'], { producerId: 1, producerEpoch: 0, baseSequence: 5 }))
+  t.equal(log.logEndOffset, 4)
+  await manager.close()
+})
