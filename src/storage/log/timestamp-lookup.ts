@@ -4,7 +4,9 @@ import { runInSlices } from '../../env/time/scheduler.js'
 import {
   batchSize,
   lastOffset,
+  maxRecordTime,
   maxTimestamp,
+  NO_TIMESTAMP,
   partitionLeaderEpoch,
 } from '../../protocol/records/batch.js'
 import { scanBatches } from '../segment/batch-scan.js'
@@ -49,7 +51,33 @@ export async function findMaxTimestamp(
   }
   if (youngest === undefined) return undefined
   const { timestamp, offset } = youngest.visibleMax
-  return findFrom(context, youngest, youngest.positionOf(offset), timestamp, 0)
+  const found = await findFrom(context, youngest, youngest.positionOf(offset), timestamp, 0)
+  if (found !== undefined || timestamp === NO_TIMESTAMP) return found
+  // Compaction has emptied the batch with the largest timestamp.
+  return findByTimestamp(context, segments, await scanMaxRecordTime(context, segments), 0)
+}
+
+/** Returns the largest timestamp of a remaining record. Reads only the segments that can contain it. */
+async function scanMaxRecordTime({ disk }: LookupContext, segments: LogSegments): Promise<number> {
+  const youngestFirst = segments.all.toSorted(
+    (a, b) => b.visibleMax.timestamp - a.visibleMax.timestamp,
+  )
+  let max = NO_TIMESTAMP
+  for (const segment of youngestFirst) {
+    if (segment.visibleMax.timestamp <= max) break
+    const scan = scanBatches(segment.file, 0, segment.visibleSize, (bytes, at) => {
+      max = Math.max(max, maxRecordTime(bytes, at))
+      return true
+    })
+    requireCompleteScan(segment, await runInSlices(disk, scan))
+  }
+  return max
+}
+
+/** @throws DiskError if a scan ended early because its segment was deleted */
+function requireCompleteScan(segment: LogSegment, position: number): void {
+  if (!segment.isDeleted || position >= segment.visibleSize) return
+  throw new DiskError('ENOENT', `Segment ${segment.baseOffset} was deleted during the search`)
 }
 
 async function findFrom(
@@ -68,8 +96,8 @@ async function findFrom(
     })
     position = await runInSlices(disk, scan)
     if (batch === undefined) {
-      if (!segment.isDeleted || position >= segment.visibleSize) return undefined
-      throw new DiskError('ENOENT', `Segment ${segment.baseOffset} was deleted during the search`)
+      requireCompleteScan(segment, position)
+      return undefined
     }
     const { offset, timestamp: time } = await searchBatch(executor, {
       batch,

@@ -3,7 +3,7 @@ import {
   baseOffset,
   batchSize,
   lastOffset,
-  maxRecordTime,
+  maxTimestamp,
   NO_TIMESTAMP,
 } from '../../protocol/records/batch.js'
 import { invariant } from '../../util/invariant.js'
@@ -102,7 +102,7 @@ export class LogSegment {
     return this.indexes.txns
   }
 
-  /** The largest timestamp (or -1), and the last offset of the first batch that has it. */
+  /** The largest timestamp (or -1), and the last offset of the first batch that has it. That batch can be empty. */
   get max(): TimestampOffset {
     this.#max ??= this.#readMax()
     return this.#max
@@ -118,7 +118,7 @@ export class LogSegment {
     return this.#visibleMax ?? this.max
   }
 
-  /** The timestamp for retention: the largest record timestamp, or else the file's modification time. */
+  /** The timestamp for retention: the largest batch timestamp, or else the file's modification time. */
   get largestTimestamp(): number {
     const { timestamp } = this.max
     return timestamp >= 0 ? timestamp : this.modifiedMs
@@ -129,7 +129,7 @@ export class LogSegment {
     if (this.#firstTimestamp === undefined) {
       this.#firstTimestamp = NO_TIMESTAMP
       scanHeaders(this.file, 0, this.visibleSize, (bytes, at) => {
-        this.#firstTimestamp = maxRecordTime(bytes, at)
+        this.#firstTimestamp = maxTimestamp(bytes, at)
         return false
       })
     }
@@ -160,7 +160,7 @@ export class LogSegment {
   /** Accounts for the batch at `at` and indexes it. {@link write} writes it later. */
   append(bytes: Buffer, at: number, config: LogConfig): void {
     const last = lastOffset(bytes, at)
-    const timestamp = maxRecordTime(bytes, at)
+    const timestamp = maxTimestamp(bytes, at)
     if (this.size === 0) this.#firstTimestamp = timestamp
     if (timestamp > this.max.timestamp) {
       this.#visibleMax ??= this.max
@@ -201,7 +201,7 @@ export class LogSegment {
       return
     }
     for (let at = 0; at < bytes.length; at += batchSize(bytes, at)) {
-      const timestamp = maxRecordTime(bytes, at)
+      const timestamp = maxTimestamp(bytes, at)
       if (timestamp <= this.#visibleMax.timestamp) continue
       this.#visibleMax = { timestamp, offset: lastOffset(bytes, at) }
     }
@@ -374,7 +374,7 @@ export class LogSegment {
     let max = this.timeIndex.last
     const from = this.offsetIndex.lookup(max.offset).position
     scanHeaders(this.file, from, this.visibleSize, (bytes, at) => {
-      const timestamp = maxRecordTime(bytes, at)
+      const timestamp = maxTimestamp(bytes, at)
       if (timestamp > max.timestamp) max = { timestamp, offset: lastOffset(bytes, at) }
       return true
     })

@@ -316,7 +316,43 @@ t.test('a log on a failed disk does not block the cleaning of others', async (t)
   await second.close()
 })
 
-t.test('a retained empty batch has no timestamp', async (t) => {
+for (const hasOlderRecord of [false, true]) {
+  const where = hasOlderRecord ? 'before an older record' : 'alone in its segment'
+  t.test(`retention uses the timestamp of an empty batch ${where}`, async (t) => {
+    const config = { delete: true, retentionMs: -1, segmentBytes: hasOlderRecord ? 200 : 100 }
+    const { log, clock, disk, manager } = await open(config)
+    const producer = { producerId: 5, producerEpoch: 0, baseSequence: 0 }
+    await append(log, keyed([['a', '1']], { ...producer, timestamp: START_MS - 1000 }))
+    await put(log, 'a', '2', START_MS - 2000)
+    await put(log, 'b', '3')
+    await clean(log, clock)
+    t.equal(log.files.segments.first!.largestTimestamp, START_MS - 1000)
+    await manager.close()
+    const pairsAfterRetention = async (ageMs: number): Promise<string[]> => {
+      const retentionMs = clock.now() - START_MS + ageMs
+      const reopened = await open({ ...config, retentionMs }, {}, disk, clock)
+      reopened.log.deleteOldSegments()
+      return pairs(reopened.log).finally(() => reopened.manager.close())
+    }
+    t.strictSame(await pairsAfterRetention(1500), ['a=2', 'b=3'])
+    t.strictSame(await pairsAfterRetention(500), ['b=3'])
+  })
+}
+
+t.test('the maximum timestamp can be in another segment than the latest empty batch', async (t) => {
+  const { log, clock, manager } = await open({ segmentBytes: 200 })
+  const producer = { producerId: 5, producerEpoch: 0, baseSequence: 0 }
+  await put(log, 'b', '1', START_MS + 100)
+  await append(log, keyed([['a', '1']], { ...producer, timestamp: START_MS + 500 }))
+  await put(log, 'a', '2')
+  await put(log, 'c', '1', START_MS + 100)
+  await clean(log, clock)
+  const found = { timestamp: START_MS + 100, offset: 0, leaderEpoch: 0 }
+  t.strictSame(await log.offsetForMaxTimestamp(), found)
+  await manager.close()
+})
+
+t.test('timestamp lookups skip a retained empty batch', async (t) => {
   const { log, clock, manager } = await open()
   const producer = { producerId: 5, producerEpoch: 0, baseSequence: 0 }
   await append(log, keyed([['a', '1']], { ...producer, timestamp: START_MS + 500 }))
