@@ -77,6 +77,9 @@ t.test('the records that survive a careless operator are served or set aside', a
     'deleted partitions',
     'copied partitions',
     'records set aside',
+    'restores after a deletion',
+    'restores after a reassignment',
+    'partial restores',
   ]
   const missing = () => required.filter((name) => !totals[name])
   for (let index = 0; index < 6 || (missing().length > 0 && index < 50); index++) {
@@ -109,7 +112,7 @@ t.test('the log of a replica that cannot be opened follows its topic config', (t
   t.resolves(simulateCluster(10162)),
 )
 
-t.test('a leader with a copy of a compacted log causes no stray log', (t) =>
+t.test('a follower may set aside records that compaction removed from its leader', (t) =>
   t.resolves(simulateCluster(10418)),
 )
 
@@ -124,3 +127,11 @@ t.test('a follower with an empty log finishes replication before it stops', (t) 
 )
 
 t.test('a moved compacted log keeps its leader epochs', (t) => t.resolves(simulateCluster(30381)))
+
+t.test('the checker sees an unclean election that a broker applies late', (t) =>
+  t.resolves(simulateCluster(771074)),
+)
+
+t.test('a delete horizon causes no stray log after compaction is disabled', (t) =>
+  t.resolves(simulateCluster(771105)),
+)

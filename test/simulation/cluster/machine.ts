@@ -34,6 +34,8 @@ const RETRIED_ERROR = /initialize share partitions.*(NETWORK_EXCEPTION|COORDINAT
 const OFFLINE_COORDINATOR = /Failed to load coordinator partition.* is offline/
 const REFUSAL = /--set samsa\.lost\.log\.dirs=(\S+)/
 const STRAY_LOG = /^error: .*"strayLog":"([^"]+)"/
+const RENAMED_LOG = /^warn: .*"renamedTo":"([^"]+-stray)"/
+const LATER_EPOCHS = /^error: .*have later leader epochs than the metadata/
 const MISSING_LOGS = /^warn: (Partition directories|A log directory) of node/
 const LEADERLESS = /^error: No leader can be elected/
 const DAMAGE: ReadonlySet<number> = new Set([
@@ -101,6 +103,10 @@ export class Machine {
   acceptedLosses = ''
   /** The paths of the stray logs that the node has reported in errors. */
   readonly strayLogs: string[] = []
+  /** The new paths of the logs that the node has marked stray. */
+  readonly renamedLogs: string[] = []
+  /** Whether an operator has restored metadata that is older than the node's partitions. */
+  hasOldMetadata = false
   /** The errors about partitions that need an unclean election. */
   readonly leaderlessErrors: string[] = []
   /** Maximum additional delay of an uncached read, in ms. */
@@ -182,7 +188,11 @@ export class Machine {
       clocks: { logical: clock, pacing: clock },
       random: this.#newRandom(),
       executor: inlineExecutor,
-      logger: loggerOf(trace, (line) => this.#failed(process, line), this.options.hasDiskErrors),
+      logger: loggerOf(
+        trace,
+        (line) => this.#failed(process, line),
+        (error) => isUnexpected(error, process, this.options.hasDiskErrors()),
+      ),
       hostName: this.name,
       clusterId: CLUSTER_ID,
       onLogManager: (logs) => {
@@ -330,6 +340,12 @@ export class Machine {
       if (line.includes('samsa import') && !line.includes('duplicates')) this.failure ??= line
       return
     }
+    const renamedLog = RENAMED_LOG.exec(line)?.[1]
+    if (renamedLog !== undefined) {
+      this.renamedLogs.push(renamedLog)
+      return
+    }
+    if (this.hasOldMetadata && LATER_EPOCHS.test(line)) return
     const mayLackLogs = this.options.hasOperator || this.hasDiskErrors
     if (mayLackLogs && MISSING_LOGS.test(line)) return
     if (this.options.hasOperator && LEADERLESS.test(line)) {
@@ -343,9 +359,11 @@ export class Machine {
 }
 
 /** Returns whether the cause of a warning cannot result from an injected fault. */
-function isUnexpected(error: unknown, hasDiskErrors: boolean): boolean {
+function isUnexpected(error: unknown, { isClosing }: NodeProcess, hasDiskErrors: boolean): boolean {
   if (error instanceof KafkaError && error.code === ErrorCode.KAFKA_STORAGE_ERROR)
     return !hasDiskErrors
+  // A clean stop logs no stack trace.
+  if (isClosing) return error !== undefined
   if (error instanceof KafkaError) return DAMAGE.has(error.code)
   return error !== undefined && !(error instanceof NetworkError)
 }
@@ -353,7 +371,7 @@ function isUnexpected(error: unknown, hasDiskErrors: boolean): boolean {
 function loggerOf(
   trace: (text: string) => void,
   onError: (line: string) => void,
-  hasDiskErrors: () => boolean,
+  isFailure: (error: unknown) => boolean,
 ): Logger {
   const write =
     (level: string) =>
@@ -362,8 +380,8 @@ function loggerOf(
       const reason = err instanceof Error ? ` ${err} ${err.cause ?? ''}` : ''
       const line = `${level}: ${message} ${JSON.stringify(others)}${reason}`
       trace(line)
-      const isAlarm = level === 'error' || MISSING_LOGS.test(line)
-      if (isAlarm || isUnexpected(err, hasDiskErrors())) onError(line)
+      const isAlarm = level === 'error' || MISSING_LOGS.test(line) || RENAMED_LOG.test(line)
+      if (isAlarm || isFailure(err)) onError(line)
     }
   return { debug: () => {}, info: write('info'), warn: write('warn'), error: write('error') }
 }

@@ -3,7 +3,7 @@ import { Client } from '../../support/cluster/client.js'
 import { SimulatedCluster } from './cluster.js'
 import type { Machine } from './machine.js'
 import { Ledger } from './operator/ledger.js'
-import { readLog, recordsIn, replaceLog } from './operator/replica-files.js'
+import { backUp, readLog, recordsIn } from './operator/replica-files.js'
 
 const METADATA = '/data/__cluster_metadata-0'
 const ORDERS = '/data/orders-0'
@@ -28,16 +28,10 @@ async function createCluster() {
   return { world, machines, runAndStop, log: () => lines.join('\n') }
 }
 
-/** Returns a function that restores the directory. */
-function backUp(machine: Machine, path: string): () => void {
-  const copy = readLog(machine, path)
-  return () => replaceLog(machine, path, copy)
-}
-
 t.test('a follower sets aside the records of a leader epoch that was assigned twice', async (t) => {
   const { machines, runAndStop } = await createCluster()
   const [controller, leader, follower] = machines as [Machine, Machine, Machine]
-  const backups = [...machines.map((each) => backUp(each, METADATA)), backUp(leader, ORDERS)]
+  const backups = [...machines.map((each) => backUp(each, [METADATA])), backUp(leader, [ORDERS])]
   await runAndStop(machines)
   for (const restore of backups) restore()
   await runAndStop([controller, leader])
@@ -48,7 +42,7 @@ t.test('a follower sets aside the records of a leader epoch that was assigned tw
 
 t.test('brokers report a controller that was restored from an older copy', async (t) => {
   const { world, machines, runAndStop, log } = await createCluster()
-  const restore = backUp(machines[0]!, METADATA)
+  const restore = backUp(machines[0]!, [METADATA])
   for (let run = 0; run < 3; run++) await runAndStop(machines)
   restore()
   for (const machine of machines) machine.start()

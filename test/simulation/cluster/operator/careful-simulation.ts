@@ -27,6 +27,7 @@ const TOPICS = {
   expiring: { 'min.insync.replicas': 2, 'internal.segment.bytes': 500, 'retention.bytes': 100 },
 }
 const RECREATED = 'recreated'
+const TOPIC_OF_STRAY_LOG = /(\w+)-\d+\.\w+-stray$/
 const CLEAN_STEPS = 4
 const RECOVERY_MS = 60_000
 const HIGH_WATERMARK = -1
@@ -49,6 +50,8 @@ export class CarefulSimulation {
     reassignments: () => this.#reassign(),
   }
   readonly #counts: Record<string, number> = {}
+  /** The replicas that a reassignment or deletion has removed, as `NODE TOPIC`. */
+  readonly #removed = new Set<string>()
   #hasCrashed = false
   #error: unknown
 
@@ -134,10 +137,9 @@ export class CarefulSimulation {
     const { brokerIds } = this.cluster
     const operator = new Operator(this.#client, brokerIds, [], 0)
     for (const { topic } of this.#ledgers) {
-      await operator.moveLeader(
-        { topic, partition: 0 },
-        this.#client.shuffle(brokerIds).slice(0, 3),
-      )
+      const shuffled = this.#client.shuffle(brokerIds)
+      for (const id of shuffled.slice(3)) this.#removed.add(`${id} ${topic}`)
+      await operator.moveLeader({ topic, partition: 0 }, shuffled.slice(0, 3))
     }
   }
 
@@ -150,6 +152,7 @@ export class CarefulSimulation {
     // A slow controller can fence every replica, which the metadata cannot distinguish from a crash.
     this.#hasCrashed = true
     slow.disk.behaviour = { slowestMs: client.pick([2, 500]), failure: 0 }
+    for (const { id } of this.#brokers) this.#removed.add(`${id} ${RECREATED}`)
     await client.requestAny(DeleteTopicsRequest, DeleteTopicsResponse, {
       topics: [{ name: RECREATED, topicId: ZERO_UUID }],
       topicNames: [],
@@ -167,6 +170,12 @@ export class CarefulSimulation {
 
   #check(): void {
     if (this.#error !== undefined) throw this.#error
+    for (const { id, renamedLogs } of this.#brokers) {
+      for (const path of renamedLogs.splice(0)) {
+        const isRemoved = this.#removed.has(`${id} ${TOPIC_OF_STRAY_LOG.exec(path)![1]}`)
+        assertInvariant('only a removed replica is marked stray', isRemoved, () => path)
+      }
+    }
     if (this.#hasCrashed) return
     for (const { name, strayLogs } of this.#brokers) {
       assertInvariant(

@@ -15,6 +15,8 @@ export class Ledger {
   constructor(
     private readonly client: Client,
     readonly topic: string,
+    /** Whether each record has a key. The keys are unique, so compaction removes no record. */
+    private readonly hasKeys = false,
   ) {
     this.partitionName = `${topic}-0`
   }
@@ -37,7 +39,7 @@ export class Ledger {
     if (found === undefined) return
     const value = `${topic}/${this.#sent++}`
     const records = buildBatch({
-      records: [{ value: Buffer.from(value) }],
+      records: [{ key: this.hasKeys ? Buffer.from(value) : null, value: Buffer.from(value) }],
       timestamp: client.now(),
     })
     const response = await client.request(found.leaders.get(0)!, ProduceRequest, ProduceResponse, {

@@ -3,6 +3,7 @@ import { Client } from '../../../support/cluster/client.js'
 import { SimulatedCluster } from '../cluster.js'
 import type { Machine } from '../machine.js'
 import { scenarioOf } from '../scenario.js'
+import { BackupRestores } from './backup-restores.js'
 import { CarelessOperator } from './careless-operator.js'
 import { Ledger } from './ledger.js'
 import { pathOfLog, readLog, recordsIn } from './replica-files.js'
@@ -12,6 +13,7 @@ export const FIRST_OPERATOR_SEED = 3_000_000
 
 /** `min.insync.replicas` of each topic. No client writes to `unused`. */
 const TOPICS = { orders: 2, payments: 2, clicks: 1, unused: 2 }
+const COMPACTED_TOPIC = 'payments'
 const OUTAGES = 2
 const RECOVERY_MS = 90_000
 
@@ -34,7 +36,9 @@ export class OperatorSimulation {
     const topics = Object.keys(TOPICS)
     this.cluster = cluster
     this.#client = new Client(cluster, 'admin')
-    this.#ledgers = topics.map((topic) => new Ledger(new Client(cluster, topic), topic))
+    this.#ledgers = topics.map(
+      (topic) => new Ledger(new Client(cluster, topic), topic, topic === COMPACTED_TOPIC),
+    )
     this.#operator = new CarelessOperator(
       cluster,
       this.#ledgers.map(({ partitionName }) => partitionName),
@@ -52,8 +56,12 @@ export class OperatorSimulation {
     // With latency, a killed leader has records that no follower has.
     world.network.latencyMs = () => 15
     for (const [topic, minIsr] of Object.entries(TOPICS)) {
-      // Startup trusts the files of a log only if it has index entries.
-      const config = { 'min.insync.replicas': minIsr, 'index.interval.bytes': 200 }
+      const config = {
+        'min.insync.replicas': minIsr,
+        'cleanup.policy': topic === COMPACTED_TOPIC ? 'compact' : 'delete',
+        // Startup trusts the files of a log only if it has index entries.
+        'index.interval.bytes': 200,
+      }
       await world.run(this.#client.createTopic(topic, 1, 3, config))
     }
     let setAside = 0
@@ -62,13 +70,18 @@ export class OperatorSimulation {
       for (const ledger of this.#ledgers) setAside += await world.run(this.#checkRecords(ledger))
     }
     await world.run(this.#whileProducing(() => this.#failover()))
-    return { faults: this.#operator.counts, counters: { 'records set aside': setAside } }
+    const restore = await world.run(new BackupRestores(this.cluster, this.#usedLedgers).run())
+    const faults = { ...this.#operator.counts, [restore]: 1 }
+    return { faults, counters: { 'records set aside': setAside } }
+  }
+
+  get #usedLedgers(): Ledger[] {
+    return this.#ledgers.filter(({ topic }) => topic !== 'unused')
   }
 
   async #whileProducing(work: () => Promise<void>): Promise<void> {
     let isActive = true
-    const used = this.#ledgers.filter(({ topic }) => topic !== 'unused')
-    const producers = used.map((ledger) => ledger.produceWhile(() => isActive))
+    const producers = this.#usedLedgers.map((ledger) => ledger.produceWhile(() => isActive))
     await this.#client.pause(500)
     this.#operator.backUp()
     await this.#client.pause(500)

@@ -26,6 +26,25 @@ export function replaceLog(machine: Machine, path: string, copy: LogCopy): void 
   })
 }
 
+/** Copies directories of a stopped node, and returns a function that restores them. */
+export function backUp(machine: Machine, directories: readonly string[]): () => void {
+  const entries = machine.withDisk((disk) => directories.flatMap((path) => readTree(disk, path)))
+  return () =>
+    machine.withDisk((disk) => {
+      for (const path of directories) disk.remove(path)
+      for (const { path, content } of entries) {
+        if (content === undefined) disk.makeDirectory(path)
+        else disk.writeFile(path, content)
+      }
+    })
+}
+
+/** Lists a path and everything under it. A directory has no content. */
+function readTree(disk: Disk, path: string): { path: string; content?: Buffer }[] {
+  if (!disk.stat(path)!.isDirectory) return [{ path, content: Buffer.from(disk.readFile(path)!) }]
+  return [{ path }, ...disk.list(path)!.flatMap(({ name }) => readTree(disk, `${path}/${name}`))]
+}
+
 /** Returns each record as `OFFSET VALUE`. */
 export function recordsIn(copy: LogCopy): string[] {
   const segments = [...copy.keys()].filter((name) => name.endsWith('.log')).sort()

@@ -64,7 +64,9 @@ export class UncleanModel {
     for (const machine of this.context.cluster.machines) {
       const image = machine.broker?.metadata.topicsByName.get(UNCLEAN_TOPIC)?.partitions.get(0)
       if (image === undefined) continue
-      if (image.partitionEpoch > (this.#image?.partitionEpoch ?? -1)) this.#updateImage(image)
+      if (image.partitionEpoch > (this.#image?.partitionEpoch ?? -1)) this.#image = image
+      // A broker that starts late can be the first to show an older election.
+      this.#recordUncleanElection(image)
       const log = logOf(machine)
       if (!log?.availability.isWritable) continue
       const replica = this.#read(log, machine.name)
@@ -72,8 +74,7 @@ export class UncleanModel {
     }
   }
 
-  #updateImage(image: PartitionImage): void {
-    this.#image = image
+  #recordUncleanElection(image: PartitionImage): void {
     const { leader, leaderEpoch, leaderRecoveryState, isr } = image
     if (leaderRecoveryState !== LeaderRecoveryState.RECOVERING || leader === NO_LEADER) return
     assertInvariant(
