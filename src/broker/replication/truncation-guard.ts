@@ -7,7 +7,7 @@ import { hasOtherLastBatch } from './last-batch-check.js'
 
 /** A leader that has copied a compacted log lacks the epochs of the removed records, which looks like a divergence. */
 const COMPACTION_NOTE =
-  'Compaction may have replaced them with newer values, so compare them with the topic before you restore any.'
+  'Compaction may have replaced them with newer values, so read them with samsa decode before you restore any.'
 
 export interface TruncationGuardOptions {
   readonly elections: ElectionHistory
