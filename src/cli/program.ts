@@ -12,8 +12,9 @@ import {
   selectForm,
 } from './parsing/parser.js'
 import { suggestion, UsageError } from './parsing/usage.js'
-import { START, type StartArguments } from './start/options/arguments.js'
+import type { StartArguments } from './start/options/arguments.js'
 import { resolveStartArguments } from './start/options/resolve-arguments.js'
+import { START } from './start/options/start-command.js'
 
 /** Summaries for the top-level help, by heading. */
 const SUMMARIES: Readonly<Record<string, Readonly<Record<string, string>>>> = {

@@ -1,7 +1,7 @@
 import { profileIn } from '../harness/options/profiles.js'
 import type { BrokerOptions } from '../harness/options/start-options.js'
 import { loggerOf, withDefaultLogger } from '../harness/options/user-logger.js'
-import { forOneBroker, forTests } from '../harness/project/project.js'
+import { forOneBroker, forTests, mergeOptions } from '../harness/project/project.js'
 import { seedsOf } from '../harness/test-brokers.js'
 
 /**
@@ -28,13 +28,5 @@ export async function withProject<T extends BrokerOptions>(
     )
   const whole = forTests(await loadProject(given.project))
   const project = kind === 'broker' ? forOneBroker(whole, warn) : whole
-  const defaults = Object.entries(project.options).filter(
-    ([name]) => options[name as keyof T] === undefined,
-  )
-  return {
-    ...options,
-    ...Object.fromEntries(defaults),
-    config: { ...project.options.config, ...given.config },
-    seed: [...project.seeds, ...seedsOf(given)],
-  }
+  return { ...mergeOptions(project.options, options), seed: [...project.seeds, ...seedsOf(given)] }
 }

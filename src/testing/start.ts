@@ -3,8 +3,13 @@ import { StallWatch } from '../env/time/stall-watch.js'
 import { joinExploration } from '../explore/trial/join.js'
 import type { RunningBroker } from '../harness/api/running-broker.js'
 import type { RunningCluster } from '../harness/api/running-cluster.js'
-import { checkClusterOptions, checkOptions } from '../harness/options/check-options.js'
+import {
+  checkClusterOptions,
+  checkOptions,
+  optionWarnings,
+} from '../harness/options/check-options.js'
 import type { BrokerOptions, ClusterOptions } from '../harness/options/start-options.js'
+import { loggerOf, withDefaultLogger } from '../harness/options/user-logger.js'
 import { TestBroker } from '../harness/test-broker.js'
 import { TestCluster } from '../harness/test-cluster.js'
 import { withProject } from './project-options.js'
@@ -21,6 +26,7 @@ import { withProject } from './project-options.js'
  */
 export async function startBroker(options: BrokerOptions = {}): Promise<RunningBroker> {
   checkOptions(options)
+  warnAboutOptions(options)
   return startInProcess(async () =>
     TestBroker.start(await withProject(options, 'broker'), loadConsole),
   )
@@ -38,9 +44,17 @@ export async function startBroker(options: BrokerOptions = {}): Promise<RunningB
  */
 export async function startCluster(options: ClusterOptions = {}): Promise<RunningCluster> {
   checkClusterOptions(options)
+  warnAboutOptions(options)
   return startInProcess(async () =>
     TestCluster.start(await withProject(options, 'cluster'), loadConsole),
   )
+}
+
+function warnAboutOptions(options: ClusterOptions): void {
+  const logger = loggerOf(withDefaultLogger(options).logger)
+  for (const warning of optionWarnings(options)) {
+    logger.warn({ usage: 'advice' }, `Invalid option: ${warning}`)
+  }
 }
 
 async function startInProcess<T extends TestBroker | TestCluster>(

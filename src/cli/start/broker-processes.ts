@@ -162,7 +162,7 @@ function clusterSettings(
     profile: args.profile,
     port,
     racks: [],
-    config: { ...ONE_REPLICA, ...args.project?.config, ...Object.fromEntries(args.settings) },
+    config: { ...ONE_REPLICA, ...args.config, ...Object.fromEntries(args.settings) },
     security: { settings: new Map(), protocol: 'PLAINTEXT' },
     addresses: { inner: () => 'localhost:0', controller: () => `localhost:${controllerPort}` },
   })

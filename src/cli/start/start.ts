@@ -16,7 +16,6 @@ import type { CliNodeOptions } from '../../harness/nodes/broker-parts.js'
 import type { BrokerSecurity } from '../../harness/nodes/security/broker-security.js'
 import { isStrict } from '../../harness/options/profiles.js'
 import type { BrokerOptions, ClusterOptions } from '../../harness/options/start-options.js'
-import type { ProjectOptions } from '../../harness/project/project.js'
 import {
   DEFAULT_MEMORY_BYTES,
   entriesOf,
@@ -51,7 +50,6 @@ import {
   selectClusterId,
   startedLines,
 } from './options/container.js'
-import { KEYS_WITHOUT_FLAGS } from './options/resolve-arguments.js'
 import { type NodeListeners, startPlainBroker, startPlainController } from './plain-node.js'
 import type { SecuredStartOptions } from './security/start-secured.js'
 import { welcome } from './welcome.js'
@@ -158,9 +156,7 @@ async function startNode(
   onFailure: (error?: Error) => void,
 ): Promise<StartResult> {
   const files = new NodeDisk()
-  const disk = args.memory
-    ? new MemoryStore(args.project?.memoryBytes ?? DEFAULT_MEMORY_BYTES)
-    : files
+  const disk = args.memory ? new MemoryStore(args.memoryBytes ?? DEFAULT_MEMORY_BYTES) : files
   const configuration = buildConfiguration(args, disk, files, process.env)
   const directories = args.memory ? undefined : configuration.directories
   if (args.container && directories) reportVolumes(configuration, directories, logger)
@@ -268,25 +264,21 @@ async function startBrokers(
   logger: Logger,
   onFailure: (error?: Error) => void,
 ): Promise<StartResult> {
-  const { port = DEFAULT_PORT, dataDir = DEFAULT_CLUSTER_DIR, memory } = args
+  const { port = DEFAULT_PORT, directory: dataDir = DEFAULT_CLUSTER_DIR, memory } = args
   if (args.separateProcesses) {
     const { startBrokerProcesses } = await import('./broker-processes.js')
     return startBrokerProcesses({ args, brokers, port, directory: dataDir, logger, onFailure })
   }
   const { TestCluster } = await import('../../harness/test-cluster.js')
   const options: ClusterOptions = {
+    ...commonOptions(args),
     brokers,
+    controllers: args.controllers,
+    racks: args.racks,
     port,
-    profile: args.profile,
-    clock: args.clock,
-    failOnWarnings: args.failOnWarnings,
-    ...(args.asVersion === undefined ? {} : { asVersion: args.asVersion }),
-    ...optionsWithoutFlags(args),
-    config: { ...args.project?.config, ...Object.fromEntries(args.settings) },
-    seed: args.seeds,
+    config: { ...args.config, ...Object.fromEntries(args.settings) },
     logger,
     ...(memory ? {} : { directory: dataDir }),
-    ...httpOptions(args),
   }
   const { clusterId, faults, brokerPorts: ports } = args
   const directory = memory ? undefined : absolutePath(dataDir)
@@ -321,18 +313,8 @@ async function startTestBroker(
   onFailure: (error?: Error) => void,
 ): Promise<NodeListeners> {
   const { TestBroker } = await import('../../harness/test-broker.js')
-  const { profile, clock, asVersion, faults } = args
-  const options: BrokerOptions = {
-    profile,
-    clock,
-    failOnWarnings: args.failOnWarnings,
-    logger,
-    onFailure,
-    ...optionsWithoutFlags(args),
-    seed: args.seeds,
-    ...(asVersion === undefined ? {} : { asVersion }),
-    ...httpOptions(args),
-  }
+  const { faults } = args
+  const options: BrokerOptions = { ...commonOptions(args), logger, onFailure }
   const unreplicated = topics.filter(({ replicationFactor = 1 }) => replicationFactor === 1)
   const declaredTopics = unreplicated.length > 0 ? seedOfTopics(unreplicated) : undefined
   const broker = await TestBroker.start(options, loadConsole, { ...node, faults, declaredTopics })
@@ -348,24 +330,27 @@ async function startTestBroker(
   return { endpoints, controlUrl, consoleUrl, schemaRegistry, close }
 }
 
-/** Returns the options that only a project file can set. */
-const optionsWithoutFlags = ({ project = {} }: StartArguments): ProjectOptions =>
-  Object.fromEntries(
-    KEYS_WITHOUT_FLAGS.flatMap((key) => (key in project ? [[key, project[key]]] : [])),
-  )
-
-const httpOptions = ({
-  controlPort,
-  controlToken,
-  consolePort,
-  schemaRegistryPort,
-}: StartArguments) => ({
-  consolePort,
-  ...(schemaRegistryPort === undefined ? {} : { schemaRegistry: { port: schemaRegistryPort } }),
-  ...(controlPort === undefined
-    ? {}
-    : { controlPort, controlToken: resolveControlToken(controlToken, process.env) }),
-})
+/** Selects the options that both a test broker and a cluster take. */
+function commonOptions(args: StartArguments): BrokerOptions {
+  const { profile, clock, asVersion, failOnWarnings, acls, journal, memoryBytes } = args
+  const { controlPort, controlToken, consolePort, schemaRegistryPort } = args
+  return {
+    profile,
+    clock,
+    asVersion,
+    failOnWarnings,
+    acls,
+    journal,
+    memoryBytes,
+    consolePort,
+    seed: args.seeds,
+    ...(schemaRegistryPort !== undefined && { schemaRegistry: { port: schemaRegistryPort } }),
+    ...(controlPort !== undefined && {
+      controlPort,
+      controlToken: resolveControlToken(controlToken, process.env),
+    }),
+  }
+}
 
 /** Tests whether the node is a controller without the broker role. */
 function isControllerOnly({ properties }: NodeConfiguration): boolean {
@@ -382,8 +367,8 @@ function interceptsClients({ profile, asVersion }: StartArguments): boolean {
 
 /** Tests whether all test features are disabled. */
 function isPlain(args: StartArguments): boolean {
-  const { controlPort, clock, faults, project } = args
-  if (project?.acls !== undefined || project?.journal !== undefined) return false
+  const { controlPort, clock, faults, acls, journal } = args
+  if (acls !== undefined || journal !== undefined) return false
   if (args.failOnWarnings) return false
-  return controlPort === undefined && clock === 'system' && faults.length === 0
+  return controlPort === undefined && clock !== 'virtual' && faults.length === 0
 }

@@ -1,8 +1,8 @@
 import type { Disk } from '../../env/disk/disk.js'
 import { BrokerConfig } from '../../metadata/config/broker-config.js'
 import type { Environment } from '../parsing/environment.js'
-import { parseStartArguments } from '../start/options/arguments.js'
 import { buildConfiguration, readProperties } from '../start/options/configuration.js'
+import { parseStartArguments } from '../start/options/resolve-arguments.js'
 
 const VOTERS = 'controller.quorum.voters'
 const BOOTSTRAP = 'controller.quorum.bootstrap.servers'

@@ -1,42 +1,24 @@
-import { MAX_PORT } from '../../env/net/address-text.js'
+import { validationError } from '../../http/schema.js'
+import { findConflict } from './conflicts.js'
 import { checkControlToken } from './control-token.js'
 import type { Isolation, LinkOptions } from './link-options.js'
+import { OPTION_SCHEMAS } from './option-schemas.js'
 import { checkSecurity } from './security-options.js'
 import type { BrokerOptions, ClusterOptions } from './start-options.js'
-import { DEFAULT_BROKERS } from './start-options.js'
+import { CLUSTER_KEYS, DEFAULT_BROKERS, type StartOptions } from './start-options.js'
 
-type Names<T> = Readonly<Record<keyof T, true>>
-
-const COMMON = {
-  project: true,
-  profile: true,
-  asVersion: true,
-  port: true,
-  clock: true,
-  journal: true,
-  directory: true,
-  memoryBytes: true,
-  seed: true,
-  config: true,
-  controlPort: true,
-  controlToken: true,
-  consolePort: true,
-  schemaRegistry: true,
-  logger: true,
-  tls: true,
-  users: true,
-  iamUsers: true,
-  acls: true,
-  failOnWarnings: true,
-} as const
-const BROKER: Names<BrokerOptions> = { ...COMMON, onFailure: true }
-const CLUSTER: Names<ClusterOptions> = { ...COMMON, brokers: true, controllers: true, racks: true }
-const REGISTRY = { port: true }
-const LINK: Names<LinkOptions> = { from: true, to: true, delayMs: true, loss: true }
+const DATA_OPTIONS = Object.keys(OPTION_SCHEMAS) as (keyof StartOptions)[]
+const NODE_API_OPTIONS = ['project', 'seed', 'logger']
+const CLUSTER = [...DATA_OPTIONS, ...NODE_API_OPTIONS]
+const BROKER = [
+  ...DATA_OPTIONS.filter((name) => !CLUSTER_KEYS.includes(name)),
+  ...NODE_API_OPTIONS,
+  'onFailure',
+]
+/** An invalid value of any other option is only a warning, because released programs may pass one. */
+const ENFORCED: readonly (keyof StartOptions)[] = ['clock', ...CLUSTER_KEYS]
+const LINK: readonly (keyof LinkOptions)[] = ['from', 'to', 'delayMs', 'loss']
 const ISOLATIONS: readonly Isolation[] = ['both', 'in', 'out']
-const CLOCKS: readonly unknown[] = [undefined, 'system', 'virtual']
-/** A larger cluster would be too slow in one process. */
-const MAX_NODES = 100
 
 /** Validates broker options at run time, for callers without type checking. @throws TypeError */
 export function checkOptions(options: BrokerOptions): void {
@@ -46,20 +28,38 @@ export function checkOptions(options: BrokerOptions): void {
 /** Validates cluster options. @throws TypeError */
 export function checkClusterOptions(options: ClusterOptions): void {
   check(options, 'a cluster', CLUSTER)
-  for (const name of ['brokers', 'controllers'] as const) {
-    const count = options[name] ?? 1
-    if (Number.isInteger(count) && count >= 1 && count <= MAX_NODES) continue
-    throw new TypeError(`${name} must be an integer from 1 to ${MAX_NODES}, got ${count}`)
+  requireNoConflict({ port: options.port, brokers: options.brokers ?? DEFAULT_BROKERS })
+}
+
+/** Describes the mistakes that a project file rejects, and that the Node API tolerates. */
+export function optionWarnings(options: StartOptions): readonly string[] {
+  const { controlPort, consolePort } = options
+  const plain = withIntegerLimits(options)
+  return [
+    ...DATA_OPTIONS.map((name) => schemaError(plain, name)),
+    // The control port satisfies a request for any free port.
+    consolePort === 0 ? undefined : findConflict({ controlPort, consolePort }),
+  ].filter((warning) => warning !== undefined)
+}
+
+/** A program may compute a limit, or pass `Infinity`. */
+function withIntegerLimits(options: StartOptions): StartOptions {
+  const rounded = (limit: number | undefined): number | undefined =>
+    typeof limit === 'number' ? Math.min(Math.ceil(limit), Number.MAX_SAFE_INTEGER) : limit
+  let { journal } = options
+  if (typeof journal === 'object' && journal !== null) {
+    journal = {
+      ...journal,
+      maxEntries: rounded(journal.maxEntries),
+      maxBytes: rounded(journal.maxBytes),
+    }
   }
-  const { port = 0, brokers = DEFAULT_BROKERS, racks = [] } = options
-  if (!Array.isArray(racks) || racks.some((rack) => typeof rack !== 'string')) {
-    throw new TypeError('racks must be an array of strings')
-  }
-  if (port + brokers - 1 > MAX_PORT) {
-    throw new TypeError(
-      `port ${port} is too high: ${brokers} brokers need consecutive ports up to at most ${MAX_PORT}`,
-    )
-  }
+  return { ...options, journal, memoryBytes: rounded(options.memoryBytes) }
+}
+
+function schemaError(options: StartOptions, name: keyof StartOptions): string | undefined {
+  const value = options[name]
+  return value === undefined ? undefined : validationError(OPTION_SCHEMAS[name], value, name)
 }
 
 /** Validates the options of `degrade`. @throws TypeError */
@@ -86,7 +86,7 @@ export function checkFailOnWarnings({
   )
 }
 
-function check(options: BrokerOptions | ClusterOptions, subject: string, names: object): void {
+function check(options: StartOptions, subject: string, names: readonly string[]): void {
   if (typeof options !== 'object' || options === null) {
     throw new TypeError(`The options of ${subject} must be an object`)
   }
@@ -98,20 +98,24 @@ function check(options: BrokerOptions | ClusterOptions, subject: string, names: 
   }
   checkSecurity(options)
   checkFailOnWarnings(options)
-  if (options.controlToken !== undefined) {
-    checkControlToken(options.controlToken, 'controlToken')
-    if (options.controlPort === undefined) throw new TypeError('controlToken requires controlPort')
+  const { controlPort, controlToken, memoryBytes = 1, schemaRegistry } = options
+  if (controlToken !== undefined) checkControlToken(controlToken, 'controlToken')
+  requireNoConflict({ controlPort, controlToken })
+  for (const name of ENFORCED) {
+    const error = schemaError(options, name)
+    if (error !== undefined) throw new TypeError(`${error}, got ${options[name]}`)
   }
-  const { clock, memoryBytes = 1, schemaRegistry } = options
-  if (!CLOCKS.includes(clock)) {
-    throw new TypeError(`clock must be one of system, virtual, got ${clock}`)
-  }
-  if (typeof schemaRegistry === 'object') checkNames(schemaRegistry, REGISTRY)
+  if (typeof schemaRegistry === 'object') checkNames(schemaRegistry, ['port'])
   if (!(memoryBytes > 0)) throw new TypeError(`memoryBytes must be positive, got ${memoryBytes}`)
 }
 
-function checkNames(options: object, names: object): void {
-  const unknown = Object.keys(options).find((name) => !Object.hasOwn(names, name))
+function requireNoConflict(options: StartOptions): void {
+  const conflict = findConflict(options)
+  if (conflict !== undefined) throw new TypeError(conflict)
+}
+
+function checkNames(options: object, names: readonly string[]): void {
+  const unknown = Object.keys(options).find((name) => !names.includes(name))
   if (unknown === undefined) return
-  throw new TypeError(`Unknown option ${unknown}. Valid options: ${Object.keys(names).join(', ')}`)
+  throw new TypeError(`Unknown option ${unknown}. Valid options: ${names.join(', ')}`)
 }

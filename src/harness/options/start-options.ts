@@ -92,3 +92,9 @@ export interface ClusterOptions extends Omit<BrokerOptions, 'onFailure'> {
 }
 
 export const DEFAULT_BROKERS = 3
+
+/** The options that are plain data, so that flags and project files can also set them. */
+export type StartOptions = Omit<ClusterOptions, 'logger' | 'project' | 'seed'>
+
+/** The options that only a cluster has. */
+export const CLUSTER_KEYS: readonly (keyof StartOptions)[] = ['brokers', 'controllers', 'racks']

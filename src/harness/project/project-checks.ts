@@ -19,23 +19,25 @@ import type { SchemaSource } from '../../schema-registry/format.js'
 import type { SchemaContent } from '../../schema-registry/model.js'
 import { releaseSettings } from '../faults/release-versions.js'
 import { bindingsOf } from '../options/acl-rule.js'
-import { checkClusterOptions } from '../options/check-options.js'
+import { findConflict } from '../options/conflicts.js'
+import { checkControlToken } from '../options/control-token.js'
+import { checkSecurity } from '../options/security-options.js'
+import type { StartOptions } from '../options/start-options.js'
 import { LATEST_VERSION, type SubjectSeeds, schemaContent } from '../seed/schema-seed.js'
 import type { Seed } from '../seed/seed.js'
-import type { ProjectOptions } from './project.js'
 
 const DIRECTORY_SETTING = /^(metadata\.)?log\.dirs?$/
 
 /** @throws TypeError */
-export function checkProjectOptions(options: ProjectOptions): void {
+export function checkProjectOptions(options: StartOptions): void {
   const { asVersion, users, acls = [], config = {} } = options
   checkAt('asVersion', () => releaseSettings(asVersion))
   if (users !== undefined) checkUsers(users)
   for (const [i, rule] of acls.entries()) checkAt(`acls[${i}]`, () => bindingsOf(rule))
-  checkClusterOptions({ brokers: 1, ...options })
-  if (typeof options.consolePort === 'number' && options.controlPort !== undefined) {
-    throw new TypeError('consolePort cannot be used with controlPort, which serves the console')
-  }
+  checkSecurity(options)
+  if (options.controlToken !== undefined) checkControlToken(options.controlToken, 'controlToken')
+  const conflict = findConflict(options)
+  if (conflict !== undefined) throw new TypeError(conflict)
   const kafkaConfigs = oldRelease(asVersion)?.brokerConfigs ?? brokerConfigs
   const table = { ...kafkaConfigs, ...authorizerConfigs, ...samsaConfigs }
   for (const [name, value] of Object.entries(config)) {
@@ -69,7 +71,7 @@ function checkSetting(table: ConfigTable, name: string, value: string): void {
  */
 export async function checkProjectSeed(
   seed: Seed,
-  { asVersion }: ProjectOptions,
+  { asVersion }: StartOptions,
   earlier: readonly Seed[],
 ): Promise<void> {
   const table = {

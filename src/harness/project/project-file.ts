@@ -5,13 +5,14 @@ import { nearestName } from '../../metadata/config/nearest-name.js'
 import { plainValue } from '../../record-io/values/exact-records.js'
 import { isObject, type Json, JsonNumber } from '../../util/json.js'
 import { textOf } from '../../util/text.js'
+import type { StartOptions } from '../options/start-options.js'
 import type { LoadedSeed } from '../seed/loaded-seed.js'
 import { checkSeed, type Seed } from '../seed/seed.js'
 import { MAX_MIB, readSeed, withFiles } from '../seed/seed-file.js'
 import { withLine } from '../seed/seed-lines.js'
 import { directoryOf, diskStorage, pathIn, requireFile } from '../seed/seed-storage.js'
 import { parseYaml } from '../seed/seed-yaml.js'
-import type { Project, ProjectOptions } from './project.js'
+import type { Project } from './project.js'
 import { checkProjectOptions, checkProjectSeed } from './project-checks.js'
 import { PROJECT_SCHEMA } from './project-schema.js'
 
@@ -21,7 +22,7 @@ const SEED_SECTION = /^(topics|groups|shareGroups|schemas)\b/
 
 /** A project file whose seeds have not been read. */
 export interface ProjectDocument {
-  readonly options: ProjectOptions
+  readonly options: StartOptions
   readonly seed: Seed | string | (Seed | string)[]
   readonly warnings: readonly string[]
   /** Adds the file and the line to a message that starts with a key's path. */
@@ -68,7 +69,7 @@ export async function readProject(path: string): Promise<ProjectDocument> {
 const located = (error: unknown, locate: ProjectDocument['locate']): TypeError =>
   new TypeError(locate((error as Error).message), { cause: error })
 
-function validated(json: Json): ProjectOptions & Partial<Pick<ProjectDocument, 'seed'>> {
+function validated(json: Json): StartOptions & Partial<Pick<ProjectDocument, 'seed'>> {
   if (!isObject(json)) throw new TypeError('expected keys with values, such as "profile: fast"')
   const fields = plainValue(json) as Record<string, unknown>
   const error = validationError(PROJECT_SCHEMA, fields, '', unknownKey)

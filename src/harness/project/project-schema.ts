@@ -1,26 +1,6 @@
-import { MAX_PORT } from '../../env/net/address-text.js'
-import {
-  either,
-  flag,
-  integer,
-  type JsonSchema,
-  list,
-  mapOf,
-  nullable,
-  number,
-  object,
-  oneOf,
-  text,
-} from '../../http/schema.js'
-import { type AclBinding, type AclRule, OPERATIONS } from '../options/acl-rule.js'
-import { PROFILE_NAMES } from '../options/profiles.js'
-import { CLIENT_CERTIFICATES } from '../options/security-options.js'
+import { either, type JsonSchema, list, nullable, object, text } from '../../http/schema.js'
+import { OPTION_SCHEMAS } from '../options/option-schemas.js'
 import { SeedModel } from '../seed/seed-model.js'
-import type { ProjectOptions } from './project.js'
-
-const MAX_NODES = 99
-
-const port = (description: string): JsonSchema => integer(description, 0, MAX_PORT)
 
 /** Also accepts null for each field, which is the value of a YAML key whose entries are commented out. */
 function sections(fields: Readonly<Record<string, JsonSchema>>): JsonSchema {
@@ -31,80 +11,14 @@ function sections(fields: Readonly<Record<string, JsonSchema>>): JsonSchema {
   return object({}, Object.fromEntries(entries))
 }
 
-const Operation = oneOf(Object.entries(OPERATIONS).flat())
-const Pattern = either(text('A name, or * for all.'), object({ prefix: text() }))
-const ACL_FIELDS: Record<keyof AclRule | keyof AclBinding, JsonSchema> = {
-  user: text('A user name, or * for all users.'),
-  allow: either(Operation, list(Operation)),
-  deny: either(Operation, list(Operation)),
-  topic: Pattern,
-  group: Pattern,
-  transactionalId: Pattern,
-  cluster: { type: 'boolean', enum: [true] },
-  host: text("The client's IP address."),
-  principal: text("Kafka's form of a user, such as User:alice."),
-  operation: oneOf(Object.values(OPERATIONS)),
-  permissionType: oneOf(['ALLOW', 'DENY']),
-  resourceType: oneOf([
-    'TOPIC',
-    'GROUP',
-    'TRANSACTIONAL_ID',
-    'CLUSTER',
-    'DELEGATION_TOKEN',
-    'USER',
-  ]),
-  resourceName: text(),
-  patternType: oneOf(['LITERAL', 'PREFIXED']),
-}
-
 const SeedOrPath = either(sections(SeedModel.properties!), text('A seed file or a data file.'))
-
-/** The type makes a new start option a compile error until it is listed here. */
-const FIELDS: Record<keyof ProjectOptions | 'seed', JsonSchema> = {
-  profile: oneOf(PROFILE_NAMES, 'The default settings (default: kafka, or test in tests).'),
-  port: port('The port for clients (default: 9092). Tests use a free port.'),
-  directory: text('The data directory, relative to this file. Tests store data in memory.'),
-  config: mapOf(either(text(), either(number(), flag())), 'Kafka broker settings.'),
-  seed: either(SeedOrPath, list(SeedOrPath), 'The initial topics, records, schemas and groups.'),
-  schemaRegistry: either(
-    flag(),
-    object({}, { port: port('Default: 8081. Tests use a free port.') }),
-    'Enables the schema registry.',
-  ),
-  asVersion: either(text(), number(), 'The Apache Kafka release to act as, such as 3.7.'),
-  brokers: integer('Runs a cluster with this number of brokers.', 1, MAX_NODES),
-  controllers: integer("The number of a cluster's controllers (default: 1).", 1, MAX_NODES),
-  racks: list(text(), "The rack of each of a cluster's brokers."),
-  tls: either(
-    flag(),
-    object({}, { hosts: list(text()), clientCertificates: oneOf(CLIENT_CERTIFICATES) }),
-    'Enables TLS with a generated certificate.',
-  ),
-  users: mapOf(text(), 'Requires SASL authentication. Passwords by user name.'),
-  iamUsers: mapOf(text(), 'Accepts Amazon MSK IAM logins. Made-up secrets by access key ID.'),
-  acls: list(object({}, ACL_FIELDS), 'Enables authorization, and replaces all ACLs at startup.'),
-  consolePort: either(
-    port('Default: a free port.'),
-    { type: 'boolean', enum: [false] },
-    'The port of the web console; false disables it.',
-  ),
-  controlPort: port('Enables the HTTP control API on this port.'),
-  controlToken: text('The token that the control API requires.'),
-  clock: oneOf(['system', 'virtual'], 'A virtual clock moves only when it is advanced.'),
-  failOnWarnings: flag('Fails tests that leave records skipped, unread or still being processed.'),
-  journal: object(
-    {},
-    {
-      maxEntries: integer('The maximum number of requests in the journal.', 0),
-      maxBytes: integer('Their maximum total size.', 0),
-    },
-  ),
-  memoryBytes: integer('The size limit of an in-memory broker (default: 1 GiB).', 1),
-}
 
 /** The definition that validates a project file, which editors can also use. */
 export const PROJECT_SCHEMA = {
   $schema: 'http://json-schema.org/draft-07/schema#',
   title: 'samsa.config.yaml',
-  ...sections(FIELDS),
+  ...sections({
+    ...OPTION_SCHEMAS,
+    seed: either(SeedOrPath, list(SeedOrPath), 'The initial topics, records, schemas and groups.'),
+  }),
 }

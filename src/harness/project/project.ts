@@ -1,24 +1,19 @@
 import { withoutPlacement } from '../options/placement.js'
-import type { ClusterOptions } from '../options/start-options.js'
+import type { StartOptions } from '../options/start-options.js'
+import { CLUSTER_KEYS } from '../options/start-options.js'
 import type { LoadedSeed } from '../seed/loaded-seed.js'
-
-/** The start options that are plain data. */
-export type ProjectOptions = Omit<ClusterOptions, 'logger' | 'project' | 'seed'>
 
 /** A validated project file. */
 export interface Project {
   readonly path: string
-  readonly options: ProjectOptions
+  readonly options: StartOptions
   readonly seeds: readonly LoadedSeed[]
 }
-
-/** The options that only a cluster has. */
-export const CLUSTER_KEYS = ['brokers', 'controllers', 'racks'] as const
 
 /** Removes the ports and the directory, so that a test cannot collide with a developer's broker. */
 export function forTests(project: Project): Project {
   const { port, directory, controlPort, controlToken, consolePort, ...rest } = project.options
-  const options: ProjectOptions = {
+  const options: StartOptions = {
     profile: 'test',
     ...rest,
     port: 0,
@@ -38,4 +33,17 @@ export function forOneBroker(project: Project, warn: (message: string) => void):
   const ignored = CLUSTER_KEYS.filter((key) => project.options[key] !== undefined)
   if (ignored.length > 0) warn(`${project.path}: ignored ${ignored.join(', ')}`)
   return { ...project, options }
+}
+
+/** Completes the options of a call or a command line from a project's. Settings are merged by name. */
+export function mergeOptions<T extends Pick<StartOptions, 'config'>>(
+  defaults: StartOptions,
+  given: T,
+): T {
+  const specified = Object.entries(given).filter(([, value]) => value !== undefined)
+  return {
+    ...defaults,
+    ...(Object.fromEntries(specified) as T),
+    config: { ...defaults.config, ...given.config },
+  }
 }

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { Ajv } from 'ajv'
 import t, { type Test } from 'tap'
 import { parse } from 'yaml'
+import { silentLogger } from '../../../src/env/logger.js'
 import { loadProject } from '../../../src/harness/project/project-file.js'
 import { PROJECT_SCHEMA } from '../../../src/harness/project/project-schema.js'
 import { startBroker, startCluster } from '../../../src/index.js'
@@ -139,3 +140,47 @@ t.test('the published JSON Schema is current, and works in another validator', a
   t.ok(isValid(parse(readFileSync('examples/project-file/samsa.config.yaml', 'utf8'))))
   t.notOk(isValid({ seed: { topics: { orders: { partition: 1 } } } }))
 })
+
+t.test('the Node API warns about the values that a project file rejects', async (t) => {
+  const cases: [options: object, problem: string][] = [
+    [{ schemaRegistry: 'false' }, 'schemaRegistry must be true or false'],
+    [{ journal: { maxEntries: -1 } }, 'journal.maxEntries must be at least 0'],
+    [{ journal: false }, 'journal must be an object'],
+    [{ port: '0' }, 'port must be an integer'],
+    [
+      { controlPort: 0, consolePort: 1 },
+      'consolePort cannot be used with controlPort, which serves the console',
+    ],
+  ]
+  for (const [options, problem] of cases) {
+    await t.rejects(loadProject(projectWith(t, JSON.stringify(options))), {
+      message: containing(problem),
+    })
+    t.strictSame(await warningsOf(startBroker, options), [`Invalid option: ${problem}`])
+  }
+  assertMatch(t, await warningsOf(startCluster, { brokers: 1, journal: { entries: 1 } }), [
+    /journal has an unknown field entries/,
+  ])
+})
+
+t.test('valid options cause no warning', async (t) => {
+  const options = {
+    port: undefined,
+    controlPort: 0,
+    consolePort: 0,
+    memoryBytes: 0.1 * 2 ** 30,
+    journal: { maxEntries: Infinity, maxBytes: Infinity },
+    config: { 'num.partitions': 2 },
+  }
+  t.strictSame(await warningsOf(startBroker, options), [])
+})
+
+async function warningsOf(
+  start: typeof startBroker | typeof startCluster,
+  options: object,
+): Promise<string[]> {
+  const warnings: string[] = []
+  const logger = { ...silentLogger, warn: (_: object, text: string) => void warnings.push(text) }
+  await (await start({ ...options, logger })).close()
+  return warnings
+}

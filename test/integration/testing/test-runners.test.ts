@@ -130,7 +130,7 @@ t.test('rejects unknown options at run time', async (t) => {
   const wrong: [unknown, RegExp][] = [
     [null, /must be an object/],
     ['2.8', /must be an object/],
-    [{ prot: 9092 }, /Unknown option prot. Valid options: project, profile, asVersion, port/],
+    [{ prot: 9092 }, /Unknown option prot. Valid options: profile, port, directory/],
     [{ clock: 'fake' }, /clock must be one of system, virtual, got fake/],
     [{ memoryBytes: 0 }, /memoryBytes must be positive, got 0/],
   ]

@@ -104,7 +104,7 @@ t.test('options may appear anywhere, and operands may start with a dash', async 
 t.test('start is the default command', async (t) => {
   t.match(await parse(''), { kind: 'start' })
   t.match(await parse('-p 1 start --no-console'), { args: { port: 1, consolePort: false } })
-  t.match(await parse('--data-dir topics'), { args: { dataDir: 'topics' } })
+  t.match(await parse('--data-dir topics'), { args: { directory: 'topics' } })
   t.match(await parse('--schema-registry a.properties'), {
     args: { schemaRegistryPort: 8081, configFile: 'a.properties' },
   })

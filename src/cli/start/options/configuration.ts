@@ -82,13 +82,13 @@ export function buildConfiguration(
   const unresolved = new Map([
     ...(container ? CONTAINER_DEFAULTS : []),
     ...profileProperties(args.profile),
-    ...authorizerSettings(args.project?.acls !== undefined),
-    ...Object.entries(args.project?.config ?? {}),
+    ...authorizerSettings(args.acls !== undefined),
+    ...Object.entries(args.config ?? {}),
     ...kafkaSettings,
     ...(container ? [] : args.settings),
   ])
   const given = resolveConfigVariables(unresolved, { environment })
-  const protocol = protocolOf(args.tls, hasUsers(args))
+  const protocol = protocolOf(Boolean(args.tls), hasUsers(args))
   if (isSecured(args)) requireProtocol(given, args, protocol)
   if (needsRoles && !given.has('process.roles')) {
     throw new Error(`--config ${configFile}: ${MISSING_ROLES}`)
@@ -205,9 +205,9 @@ function javaProperties({ KAFKA_OPTS }: Environment): [string, string][] {
 }
 
 /** Returns the option that configures the listeners, for error messages. */
-function listenersOption({ settings, container, configFile, project }: StartArguments): string {
+function listenersOption({ settings, container, configFile, config }: StartArguments): string {
   if (new Map(settings).has('listeners')) return '--set listeners'
-  if (project?.config?.listeners !== undefined) return 'the project file'
+  if (config?.listeners !== undefined) return 'the project file'
   return container ? '--container' : `--config ${configFile}`
 }
 
@@ -226,7 +226,7 @@ function requireProtocol(
     return !controllers.includes(name) && (protocols.get(name) ?? name) !== protocol
   })
   if (other === undefined) return
-  const userOption = args.iamUsers.size > 0 ? '--iam-user' : '--user'
+  const userOption = args.iamUsers !== undefined ? '--iam-user' : '--user'
   throw new UsageError(
     `--tls and ${userOption} require ${protocol} listeners, but ${other} uses another protocol in ${listenersOption(args)}`,
   )
@@ -299,7 +299,7 @@ function defaultDirectory(
   kafkaSettings: ReadonlyMap<string, string>,
 ): string {
   if (args.memory) return MEMORY_DIRECTORY
-  return args.dataDir ?? (kafkaSettings.has('process.roles') ? KAFKA_DATA_DIR : DEFAULT_DATA_DIR)
+  return args.directory ?? (kafkaSettings.has('process.roles') ? KAFKA_DATA_DIR : DEFAULT_DATA_DIR)
 }
 
 function fileProperties(
@@ -309,7 +309,7 @@ function fileProperties(
   environment: Environment,
 ): Map<string, string> {
   const properties = readProperties(file, files)
-  if (args.memory || args.dataDir !== undefined) {
+  if (args.memory || args.directory !== undefined) {
     for (const name of DIRECTORY_SETTINGS) properties.delete(name)
   }
   if (args.port !== undefined && properties.has('listeners')) {

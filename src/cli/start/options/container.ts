@@ -206,7 +206,7 @@ export interface ImageConventions {
  */
 export function applyImageConventions(
   settings: Map<string, string>,
-  args: Pick<StartArguments, 'settings' | 'scramUsers' | 'dataDir'>,
+  args: Pick<StartArguments, 'settings' | 'scramUsers' | 'directory'>,
   given: Environment,
   files: Disk,
 ): ImageConventions {
@@ -229,7 +229,8 @@ export function applyImageConventions(
   upgradeSettings(settings, warn)
   const users = scramUsersIn(environment).map((text) => parseScramArgument(text, systemRandom))
   const hasScramUsers = isBitnami || users.length + args.scramUsers.length > 0
-  const directories = directoriesIn(settings) ?? (args.dataDir === undefined ? [] : [args.dataDir])
+  const directories =
+    directoriesIn(settings) ?? (args.directory === undefined ? [] : [args.directory])
   const storedId = (): string | undefined => storedNodeId({ disk: files, directories })
   replaceZooKeeper(settings, { environment, hasScramUsers, storedId, warn })
   if (deniesAllClients(settings)) warn(DENIES_ALL_CLIENTS)

@@ -1,42 +1,23 @@
-// Applies a project file to `samsa start`. Its keys become defaults of the equivalent flags, so that the
-// same rules check both.
 import { withoutPlacement } from '../../../harness/options/placement.js'
 import { profileIn } from '../../../harness/options/profiles.js'
+import type { StartOptions } from '../../../harness/options/start-options.js'
 import {
   forOneBroker,
   forTests,
+  mergeOptions,
   type Project,
-  type ProjectOptions,
 } from '../../../harness/project/project.js'
 import { DEFAULT_REGISTRY_PORT } from '../../discovery/default-address.js'
 import { findProjectFile } from '../../discovery/project-discovery.js'
 import type { Environment } from '../../parsing/environment.js'
 import type { ParsedArguments } from '../../parsing/parser.js'
+import { createRootCommand, parseCommand } from '../../parsing/parser.js'
 import { UsageError } from '../../parsing/usage.js'
 import { printWarning } from '../../terminal/terminal.js'
-import { type StartArguments, toStartArguments } from './arguments.js'
-
-/** Values by flag. False and undefined omit the flag. */
-type Flags = Readonly<Record<string, string | number | boolean | readonly string[] | undefined>>
-
-/** The other flags that override the file's value of a flag. */
-const OVERRIDDEN_BY: Readonly<Record<string, readonly string[]>> = {
-  port: ['broker-ports'],
-  'data-dir': ['memory'],
-  user: ['users'],
-  // Such a cluster has no test API.
-  'fail-on-warnings': ['processes'],
-  'console-port': ['no-console', 'control-port'],
-  'no-console': ['console-port'],
-}
-
-export const KEYS_WITHOUT_FLAGS = [
-  'controllers',
-  'racks',
-  'acls',
-  'journal',
-  'memoryBytes',
-] as const
+import type { CommandOptions, StartArguments } from './arguments.js'
+import { checkArguments } from './check-arguments.js'
+import { parseFlags } from './parse-flags.js'
+import { START } from './start-command.js'
 
 /**
  * Combines the command line, the environment and the project file, in this order of precedence.
@@ -46,26 +27,28 @@ export async function resolveStartArguments(
   parsed: ParsedArguments,
   environment: Environment,
 ): Promise<StartArguments> {
-  const given = parsed.has('profile')
-    ? parsed
-    : withDefaults(parsed, { profile: profileIn(environment) })
-  const path = given.has('no-project') ? undefined : (given.value('project') ?? findProjectFile())
+  const flags = parseFlags(parsed)
+  const given = { ...flags, profile: flags.profile ?? profileIn(environment) }
+  const path = parsed.has('no-project') ? undefined : (parsed.value('project') ?? findProjectFile())
   if (path === undefined) return toStartArguments(given)
   if (path === '') throw new UsageError('--project must not be empty')
-  if (isTestBroker(given) && !given.has('project')) {
+  if (isTestBroker(given) && !parsed.has('project')) {
     const projectNote = `it ignores ${path}, like every test broker without --project`
     return { ...toStartArguments(given), projectNote }
   }
   const { loadProject } = await import('../../../harness/project/project-file.js')
   const project = adapted(await loadProject(path), given)
-  const flags = { ...flagsOf(project.options), ...(await overrides(given, environment)) }
+  const defaults = await withoutOverridden(project.options, given, environment)
   try {
-    const args = toStartArguments(withDefaults(given, flags))
-    if (args.separateProcesses) requireSeparable(project)
+    const args = toStartArguments({
+      ...mergeOptions(defaults, given),
+      // `--tls` keeps the file's TLS options.
+      tls: defaults.tls || given.tls,
+      seeds: [...project.seeds, ...given.seeds],
+    })
     warnAboutUnservedSchemas(project, args)
-    const seeds = [...project.seeds, ...args.seeds]
     // The kits read the output up to this line.
-    return { ...args, seeds, project: project.options, projectNote: `its project file is ${path}` }
+    return { ...args, projectNote: `its project file is ${path}` }
   } catch (error) {
     if (error instanceof UsageError)
       error.message += `; ${path} also sets options, unless you pass --no-project`
@@ -73,82 +56,67 @@ export async function resolveStartArguments(
   }
 }
 
-/** Recognizes the flags with which every release of the kits and the action starts its broker. */
-const isTestBroker = ({ has }: ParsedArguments): boolean =>
-  has('memory') && has('control-port') && !has('container')
+/**
+ * Parses options of `samsa start` for commands that configure a node in the same way.
+ *
+ * @throws UsageError
+ */
+export function parseStartArguments(args: readonly string[]): StartArguments {
+  const result = parseCommand(createRootCommand(), START, args)
+  if ('help' in result) throw new UsageError('--help is not a node option')
+  return toStartArguments(parseFlags(result.parsed))
+}
 
-const hasPropertiesFile = ({ has, args }: ParsedArguments): boolean =>
-  has('config') || args.length > 0
+/** Adds the command's defaults, and checks the result. @throws UsageError */
+function toStartArguments({ schemaRegistry, ...options }: CommandOptions): StartArguments {
+  const { profile = 'kafka', tls, tlsHosts } = options
+  const { port = DEFAULT_REGISTRY_PORT } = typeof schemaRegistry === 'object' ? schemaRegistry : {}
+  const { hosts = [] } = typeof tls === 'object' ? tls : {}
+  const args = {
+    ...options,
+    profile,
+    schemaRegistryPort: schemaRegistry ? port : undefined,
+    tlsHosts: tlsHosts.length > 0 ? tlsHosts : hosts,
+  }
+  checkArguments(args)
+  return args
+}
+
+/** Recognizes the flags with which every release of the kits and the action starts its broker. */
+const isTestBroker = ({ memory, controlPort, container }: CommandOptions): boolean =>
+  memory && controlPort !== undefined && !container
 
 /** Removes the options that do not apply to this start. */
-function adapted(whole: Project, given: ParsedArguments): Project {
-  let project = isTestBroker(given) ? forTests(whole) : whole
-  if (given.has('port')) {
-    const config = withoutPlacement(Object.entries(project.options.config ?? {}))
-    project = { ...project, options: { ...project.options, config } }
-  }
-  const isCluster = given.has('brokers') || project.options.brokers !== undefined
-  if (isCluster && !given.has('container') && !hasPropertiesFile(given)) return project
+function adapted(whole: Project, given: CommandOptions): Project {
+  const project = isTestBroker(given) ? forTests(whole) : whole
+  const isCluster = (given.brokers ?? project.options.brokers) !== undefined
+  if (isCluster && !given.container && given.configFile === undefined) return project
   return forOneBroker(project, (message) =>
     printWarning(`${message}, because this start runs one node`),
   )
 }
 
-function flagsOf(options: ProjectOptions): Flags {
-  const { tls = false, schemaRegistry = false, consolePort } = options
-  const registryPort = typeof schemaRegistry === 'object' ? schemaRegistry.port : undefined
-  const logins = (secrets: ProjectOptions['users']): string[] | undefined =>
-    secrets && Object.entries(secrets).map(([name, secret]) => `${name}:${secret}`)
-  return {
-    profile: options.profile,
-    port: options.port,
-    'data-dir': options.directory,
-    brokers: options.brokers,
-    'as-version': options.asVersion,
-    clock: options.clock,
-    'fail-on-warnings': options.failOnWarnings,
-    'schema-registry': schemaRegistry !== false && (registryPort ?? DEFAULT_REGISTRY_PORT),
-    'control-port': options.controlPort,
-    'control-token': options.controlToken,
-    'console-port': consolePort,
-    'no-console': consolePort === false,
-    tls: tls !== false,
-    'tls-host': typeof tls === 'object' && tls.hosts,
-    user: logins(options.users),
-    'iam-user': logins(options.iamUsers),
-  }
-}
-
-/** Omits the file's flags whose values come from a variable or from a server.properties file. */
-async function overrides(given: ParsedArguments, environment: Environment): Promise<Flags> {
-  const omitted = hasPropertiesFile(given) ? ['port', 'data-dir'] : []
-  if (environment.SAMSA_CONTROL_TOKEN) omitted.push('control-token')
-  if (given.has('container')) {
+/** Removes the file's options that a variable, a properties file or a flag with another name overrides. */
+async function withoutOverridden(
+  options: StartOptions,
+  given: CommandOptions,
+  environment: Environment,
+): Promise<StartOptions> {
+  const kept = { ...options }
+  if (given.port !== undefined) kept.config = withoutPlacement(Object.entries(kept.config ?? {}))
+  if (given.configFile !== undefined || given.brokerPorts !== undefined) delete kept.port
+  if (given.configFile !== undefined || given.memory) delete kept.directory
+  if (given.usersFile !== undefined) delete kept.users
+  // Such a cluster has no test API.
+  if (given.separateProcesses) delete kept.failOnWarnings
+  if (given.controlPort !== undefined && kept.consolePort !== false) delete kept.consolePort
+  if (environment.SAMSA_CONTROL_TOKEN) delete kept.controlToken
+  if (given.container) {
     const { containerRegistryPort } = await import('./container.js')
-    if (containerRegistryPort(environment) !== undefined) omitted.push('schema-registry')
-    if (environment.SAMSA_AS_VERSION) omitted.push('as-version')
+    if (containerRegistryPort(environment) !== undefined) delete kept.schemaRegistry
+    if (environment.SAMSA_AS_VERSION) delete kept.asVersion
   }
-  return Object.fromEntries(omitted.map((name) => [name, undefined]))
-}
-
-function withDefaults(given: ParsedArguments, flags: Flags): ParsedArguments {
-  const defaults = new Map<string, readonly string[]>()
-  for (const [name, value = false] of Object.entries(flags)) {
-    const isOverridden = [name, ...(OVERRIDDEN_BY[name] ?? [])].some(given.has)
-    if (value !== false && !isOverridden) defaults.set(name, [value].flat().map(String))
-  }
-  return {
-    args: given.args,
-    written: given.written,
-    has: (name) => defaults.has(name) || given.has(name),
-    value: (name) => defaults.get(name)?.at(-1) ?? given.value(name),
-    values: (name) => defaults.get(name) ?? given.values(name),
-  }
-}
-
-function requireSeparable({ options, seeds }: Project): void {
-  const key = seeds.length > 0 ? 'seed' : KEYS_WITHOUT_FLAGS.find((name) => name in options)
-  if (key !== undefined) throw new UsageError(`--processes cannot be used with the key ${key}`)
+  return kept
 }
 
 function warnAboutUnservedSchemas({ path, options, seeds }: Project, args: StartArguments): void {

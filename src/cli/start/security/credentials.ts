@@ -7,7 +7,6 @@ import { advertisedHostName, entriesOf } from '../../../node/node-properties.js'
 import { parseProperties } from '../../../protocol/java/properties.js'
 import type { Authority } from '../../../security/authority/authority.js'
 import { textOf } from '../../../util/text.js'
-import { UsageError } from '../../parsing/usage.js'
 import { hasUsers, type StartArguments } from '../options/arguments.js'
 import type { StartConfiguration } from '../options/configuration.js'
 import { type NodeSettings, nodeSettings } from './node-settings.js'
@@ -47,7 +46,7 @@ export async function prepareCredentials(
   { files, directory, configuration }: CredentialOptions,
   nowMs: number,
 ): Promise<Credentials> {
-  const { tls, usersFile, iamUsers, project } = args
+  const { tls, usersFile, iamUsers, acls } = args
   const readStored = (name: string): string | undefined =>
     directory && files.readFile(`${directory}/${name}`)?.toString()
   const generatedPasswords = new Map(parseProperties(readStored(PASSWORDS_FILE) ?? ''))
@@ -57,19 +56,20 @@ export async function prepareCredentials(
     return password
   }
   const fileUsers = usersFile === undefined ? [] : readUsers(usersFile, files)
-  const given = args.users
-    .map(parseUser)
-    .map(([name, password]) => [name, password ?? passwordOf(name)])
+  const given = Object.entries(args.users ?? {}).map(([name, password]) => [
+    name,
+    password ?? passwordOf(name),
+  ])
   const users = Object.fromEntries([...given, ...fileUsers, ...given])
   if (usersFile !== undefined && Object.keys(users).length === 0) {
     throw new Error(`--users ${usersFile}: the file contains no users`)
   }
   const hosts = await certificateHosts(args, configuration)
   const options = {
-    tls: tls && { ...(typeof project?.tls === 'object' && project.tls), hosts },
-    ...(project?.acls && { acls: project.acls }),
+    tls: tls && { ...(typeof tls === 'object' && tls), hosts },
+    acls,
     ...(hasUsers(args) && { users }),
-    ...(iamUsers.size > 0 && { iamUsers: Object.fromEntries(iamUsers) }),
+    iamUsers,
   }
   const authority = tls ? await loadAuthority(readStored, nowMs) : undefined
   const security = await BrokerSecurity.create(options, authority)
@@ -93,15 +93,6 @@ async function certificateHosts(
 }
 
 const newPassword = (): string => systemRandom.bytes(PASSWORD_BYTES).toString('base64url')
-
-/** Parses `alice:secret` or `alice`. */
-function parseUser(text: string): readonly [name: string, password: string | undefined] {
-  const colon = text.indexOf(':')
-  if (colon < 0) return [text, undefined]
-  const [name, password] = [text.slice(0, colon), text.slice(colon + 1)]
-  if (name !== '' && password !== '') return [name, password]
-  throw new UsageError('--user: expected NAME or NAME:PASSWORD')
-}
 
 /** @throws Error that never quotes the file's content */
 function readUsers(file: string, files: Disk): ReadonlyMap<string, string> {

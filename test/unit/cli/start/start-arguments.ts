@@ -1,7 +1,5 @@
-import {
-  parseStartArguments,
-  type StartArguments,
-} from '../../../../src/cli/start/options/arguments.js'
+import type { StartArguments } from '../../../../src/cli/start/options/arguments.js'
+import { parseStartArguments } from '../../../../src/cli/start/options/resolve-arguments.js'
 import { MemoryDisk } from '../../../../src/env/disk/memory-disk.js'
 
 const MEMORY_BYTES = 1_000_000

@@ -1,0 +1,138 @@
+import { CLOCKS } from '../../../harness/options/option-schemas.js'
+import { PROFILE_NAMES } from '../../../harness/options/profiles.js'
+import {
+  DEFAULT_HOST,
+  DEFAULT_PORT,
+  DEFAULT_REGISTRY_PORT,
+} from '../../discovery/default-address.js'
+import { type CommandDefinition, HELP_OPTION, type Options } from '../../parsing/parser.js'
+import { LOG_LEVELS } from '../../terminal/log-levels.js'
+
+export const START_FLAGS: Options = {
+  project: {
+    value: 'FILE',
+    help: 'Read options and seeds from this project file (default: ./samsa.config.yaml, if it exists)',
+  },
+  'no-project': { help: 'Ignore the project file' },
+  port: {
+    short: 'p',
+    value: 'N',
+    help: `Listen for clients on this port; 0 picks a free one (default: ${DEFAULT_PORT})`,
+  },
+  host: {
+    value: 'NAME',
+    help: `Listen on and advertise this host; 0.0.0.0 and :: listen on all interfaces (default: ${DEFAULT_HOST})`,
+  },
+  'controller-port': {
+    value: 'N',
+    help: 'Let other nodes join on this port; with --tls or --user, they need the generated join.properties',
+  },
+  brokers: { value: 'N', help: 'Run a cluster of N brokers on consecutive ports' },
+  'broker-ports': {
+    value: 'N,N',
+    help: 'With --brokers, give each broker its own port instead of --port; 0 picks a free one',
+  },
+  processes: {
+    help: 'With --brokers, run each broker in its own process, without security, the schema registry or test features',
+  },
+  'data-dir': {
+    value: 'DIR',
+    help: 'Store data here, formatting it if new (default: ./samsa-data)',
+  },
+  memory: { help: 'Store data in memory and discard it on exit' },
+  config: { value: 'FILE', help: 'Read settings from a Kafka server.properties file' },
+  set: { value: 'KEY=VALUE', multiple: true, help: 'Override a Kafka broker setting' },
+  container: {
+    help: 'Read settings from KAFKA_* variables and listen on all interfaces, like the apache/kafka image',
+  },
+  'cluster-id': { value: 'ID', help: 'Format a new data directory with this cluster ID' },
+  tls: { help: 'Enable TLS with a generated certificate' },
+  'tls-host': {
+    value: 'NAME',
+    multiple: true,
+    help: 'Add a host name or IP address to the certificate',
+  },
+  user: {
+    value: 'NAME[:PASSWORD]',
+    multiple: true,
+    help: 'Require SASL authentication and add this user; an omitted password is generated, which keeps it out of the process list',
+  },
+  users: {
+    value: 'FILE',
+    help: 'Require SASL authentication and add users from a properties file',
+  },
+  'iam-user': {
+    value: 'KEY_ID:SECRET',
+    multiple: true,
+    help: 'Require SASL authentication and accept Amazon MSK IAM logins with this made-up access key',
+  },
+  'add-scram': {
+    value: 'USER',
+    multiple: true,
+    help: 'Add a SCRAM user to a new cluster, for example SCRAM-SHA-256=[name=alice,password=secret]',
+  },
+  'console-port': { value: 'N', help: 'Serve the web console on this port (default: a free port)' },
+  'no-console': { help: 'Disable the web console' },
+  'schema-registry': {
+    value: 'PORT',
+    preset: DEFAULT_REGISTRY_PORT,
+    help: `Run a Confluent-compatible schema registry; 0 picks a free port (default: ${DEFAULT_REGISTRY_PORT})`,
+  },
+  'docker-port': { value: 'N', help: 'Accept local containers at host.docker.internal:N' },
+  background: { help: 'Run in the background; see samsa status, logs and stop' },
+  'exit-with-parent': { help: 'Stop when the parent process exits' },
+  'log-level': {
+    value: 'LEVEL',
+    choices: LOG_LEVELS,
+    help: `Set the log level: ${LOG_LEVELS.join(', ')} (default: info, or warn on a terminal)`,
+  },
+  'control-port': {
+    value: 'N',
+    help: 'Serve the HTTP control API for tests on localhost; 0 picks a free port',
+  },
+  'control-token': {
+    value: 'TOKEN',
+    help: 'Require this token for the control API, which bypasses users and ACLs (default: SAMSA_CONTROL_TOKEN)',
+  },
+  profile: {
+    value: 'NAME',
+    choices: PROFILE_NAMES,
+    help: "Select a settings profile: kafka uses Kafka's defaults, test removes delays that only matter in production, fast is test with shorter waits for consumers, strict is test with Kafka's transient errors, ci is both fast and strict (default: SAMSA_PROFILE or kafka)",
+  },
+  seed: {
+    value: 'FILE',
+    multiple: true,
+    help: 'Load topics, records and offsets from YAML, JSON, JSONL or CSV, keeping existing data',
+  },
+  fault: {
+    value: 'FAULT',
+    multiple: true,
+    help: 'Inject a fault, given as JSON or like error:Produce:NOT_LEADER_OR_FOLLOWER,topic=orders,times=2',
+  },
+  clock: {
+    value: 'TYPE',
+    choices: CLOCKS,
+    help: 'With virtual, freeze time for sessions, transactions and retention until samsa clock advance (default: system)',
+  },
+  'fail-on-warnings': {
+    help: 'Fail tests that leave records skipped, unread or still being processed, instead of warning',
+  },
+  'as-version': {
+    value: 'VERSION',
+    help: 'Act as this Kafka release, such as 3.7: its API versions and, before 4.0, its config defaults and feature levels',
+  },
+  version: { short: 'v', help: 'Print the version' },
+}
+
+export const START: CommandDefinition = {
+  name: 'start',
+  forms: [
+    {
+      words: 'start',
+      args: ['[FILE]'],
+      help: "Start a broker. FILE is the same as --config FILE. Without it, samsa uses Kafka's single-node defaults. Press Ctrl-C to stop.",
+      options: START_FLAGS,
+    },
+  ],
+  common: HELP_OPTION,
+}
