@@ -5,8 +5,8 @@ import { nounAdvice, resolveAliases } from './parsing/command-aliases.js'
 import {
   type CommandDefinition,
   createRootCommand,
+  formatLists,
   HELP_OPTION,
-  helpLines,
   type ParsedArguments,
   parseCommand,
   selectForm,
@@ -189,20 +189,20 @@ function requireStartOrFile(word: string): void {
 
 function topLevelHelp(): readonly string[] {
   const root = createRootCommand()
-    .usage('[COMMAND] [options]')
-    .description('A Kafka-compatible broker. Without a command, starts one on localhost:9092.')
   for (const [heading, commands] of Object.entries(SUMMARIES)) {
     for (const [name, summary] of Object.entries(commands)) {
       root.addCommand(root.createCommand(name).description(summary).helpGroup(heading))
     }
   }
+  const help = root.createHelp()
+  // The description has no blank lines around it, so that the help fits one screen.
   return [
-    // Omits the blank lines around the description, so that the help fits one screen.
-    ...helpLines(root).toSpliced(3, 1).toSpliced(1, 1),
+    'Usage: samsa [COMMAND] [options]',
+    'A Kafka-compatible broker. Without a command, starts one on localhost:9092.',
+    ...formatLists(root, help).split('\n'),
     '',
     'Control a test broker (started with --control-port):',
-    ...root
-      .createHelp()
+    ...help
       .boxWrap(CONTROL_COMMANDS.join(', '), 76)
       .split('\n')
       .map((line) => `  ${line}`),

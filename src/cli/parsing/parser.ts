@@ -274,11 +274,8 @@ export function operandsOf({ form, isNamed }: FormSelection, tokens: readonly To
   return [...operands, ...plain]
 }
 
-export const helpLines = (command: Command): string[] =>
-  command.helpInformation().trimEnd().split('\n')
-
 function commandHelp(command: Command, form: CommandSyntax | undefined): readonly string[] {
-  const lines = helpLines(command)
+  const lines = command.helpInformation().trimEnd().split('\n')
   if (command.commands.length > 0) {
     const usage = `samsa ${command.name()} COMMAND`
     if (form !== undefined) lines.splice(1, 0, `       ${usage} [options]`)
@@ -297,6 +294,14 @@ const subcommandTerm = (command: Command): string =>
 
 /** Like commander's layout, but commands come first and each list has its own column width. */
 function formatHelp(command: Command, help: Help): string {
+  const description = help.boxWrap(command.description(), HELP_WIDTH)
+  return [`Usage: ${help.commandUsage(command)}`, description, formatLists(command, help)]
+    .filter(Boolean)
+    .join('\n\n')
+}
+
+/** Formats the subcommands and the options of a command, under their headings. */
+export function formatLists(command: Command, help: Help): string {
   const commands = help.visibleCommands(command).map((each) => ({
     heading: each.helpGroup() || 'Commands:',
     term: help.subcommandTerm(each),
@@ -316,8 +321,5 @@ function formatHelp(command: Command, help: Help): string {
       return [heading, ...lines].join('\n')
     })
   })
-  const description = help.boxWrap(command.description(), HELP_WIDTH)
-  return [`Usage: ${help.commandUsage(command)}`, description, ...lists]
-    .filter(Boolean)
-    .join('\n\n')
+  return lists.join('\n\n')
 }

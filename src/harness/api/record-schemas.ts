@@ -40,27 +40,35 @@ export async function serializeRecords(
   onInvalidText?: () => void,
 ): Promise<readonly RecordSeed[]> {
   const serializer = await schemaSerializer(registry, registry.formats, schema)
-  const result = [...records]
-  const at = (i: number): string => `records[${i}].${part}`
-  const serialize = async (indexes: readonly number[]): Promise<void> => {
+  const result = records.map((record) => ({ ...record }))
+  const pending = result
+    .map((record, i) => ({ record, at: `records[${i}].${part}` }))
+    .filter(({ record }) => !isBytes(record[part]))
+
+  /** Returns false, and changes no record, if the batch has a tolerated invalid string. */
+  const trySerialize = async (batch: typeof pending): Promise<boolean> => {
     try {
       const values = await serializer.serialize(
-        indexes.map((i) => jsonTextOf(at(i), records[i]![part], '-0')),
-        (n, warning) => onWarning(`${at(indexes[n]!)}: ${warning}`),
+        batch.map(({ record, at }) => jsonTextOf(at, record[part], '-0')),
+        (i, warning) => onWarning(`${batch[i]!.at}: ${warning}`),
       )
-      for (const [n, i] of indexes.entries()) result[i] = { ...records[i], [part]: values[n]! }
+      for (const [i, { record }] of batch.entries()) record[part] = values[i]!
+      return true
     } catch (error) {
       if (!(error instanceof InvalidValueError)) throw error
-      const invalid = indexes[error.index]!
-      if (onInvalidText === undefined || typeof records[invalid]![part] !== 'string') {
-        const message = `${at(invalid)} does not match subject ${schema.subject}: ${error.message}`
-        throw new TypeError(message, { cause: error })
-      }
-      onInvalidText()
-      for (const i of indexes) if (i !== invalid) await serialize([i])
+      const { record, at } = batch[error.index]!
+      if (onInvalidText !== undefined && typeof record[part] === 'string') return false
+      const message = `${at} does not match subject ${schema.subject}: ${error.message}`
+      throw new TypeError(message, { cause: error })
     }
   }
-  await serialize([...records.keys()].filter((i) => !isBytes(records[i]![part])))
+
+  const areAllValid = await trySerialize(pending)
+  if (areAllValid) return result
+  for (const each of pending) {
+    const isValid = await trySerialize([each])
+    if (!isValid) onInvalidText?.()
+  }
   return result
 }
 

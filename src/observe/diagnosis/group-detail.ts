@@ -20,8 +20,9 @@ import type { LocalGroupState, LocalStateLookup } from './local-group-state.js'
 
 /** A lag up to this size may consist only of transaction markers, so it is checked with a fetch. */
 const MAX_MARKERS = 8
+const NO_LEADER = -1
 
-/** For share groups, the coordinator also reports the lag. */
+/** For share groups, the coordinator also reports the lag, or null if it cannot. */
 type KnownOffset = CommittedOffset & { readonly lag?: number | null }
 
 /** A group's position in one partition. */
@@ -118,17 +119,25 @@ async function readPartition(
   offsets: PartitionMap<PartitionOffsets>,
 ): Promise<ReadPartition> {
   const known = offsets.get(place.topic, place.partition)
-  const isLagUnreported = commit?.lag === null
-  const isKnown = commit !== undefined && known !== undefined && !isLagUnreported
-  return {
-    ...place,
-    ...known,
-    leader: known === undefined ? -1 : place.leader,
-    ...(isLagUnreported && { isLagUnreported }),
-    committed: isLagUnreported && commit.offset < 0 ? null : (commit?.offset ?? null),
-    metadata: commit?.metadata ?? null,
-    lag: isKnown ? (commit.lag ?? (await lagAt(brokers, commit, known, MAX_MARKERS))) : null,
+  const leader = known === undefined ? NO_LEADER : place.leader
+  return { ...place, ...known, leader, ...(await progressOf(brokers, commit, known)) }
+}
+
+/** @param offsets undefined if the partition has no leader */
+async function progressOf(
+  brokers: Brokers,
+  commit: KnownOffset | undefined,
+  offsets: PartitionOffsets | undefined,
+): Promise<Pick<ReadPartition, 'committed' | 'metadata' | 'lag' | 'isLagUnreported'>> {
+  if (commit === undefined) return { committed: null, metadata: null, lag: null }
+  const { offset, metadata, lag: reportedLag } = commit
+  if (reportedLag === null) {
+    const hasStartOffset = offset >= 0
+    return { committed: hasStartOffset ? offset : null, metadata, lag: null, isLagUnreported: true }
   }
+  if (offsets === undefined) return { committed: offset, metadata, lag: null }
+  const lag = reportedLag ?? (await lagAt(brokers, commit, offsets, MAX_MARKERS))
+  return { committed: offset, metadata, lag }
 }
 
 async function withUncommittedLag(

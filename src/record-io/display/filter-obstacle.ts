@@ -14,26 +14,45 @@ export type FindObstacle = (
   isMatch: boolean,
 ) => string | undefined
 
+/** The result of one condition. It is unknown if the data that it tests was not decoded. */
+type Verdict = 'match' | 'no match' | 'unknown'
+
 /** @param compile creates the filter of one condition */
 export function obstacleFinder(
   conditions: readonly Condition[],
   compile: (conditions: readonly Condition[]) => RecordFilter = recordFilter,
 ): FindObstacle {
-  const filters: RecordFilter[] = []
+  const tests = conditions.map((condition) => conditionTest(condition, compile))
+  const negations = conditions.filter(({ operator }) => operator === 'is not')
   return (record, decoded, isMatch) => {
-    const problems = conditions.map((each) => problemOf(each, record, decoded))
     // Only a negation matches because data is missing.
-    if (isMatch)
-      return problems.find((problem, i) => problem && conditions[i]!.operator === 'is not')
-    const problem = problems.find(Boolean)
+    if (isMatch) return firstProblem(negations, record, decoded)
+    const problem = firstProblem(conditions, record, decoded)
     if (problem === undefined) return undefined
-    const failsAnyway = conditions.some((condition, i) => {
-      if (problems[i] !== undefined) return false
-      filters[i] ??= compile([condition])
-      return !filters[i](record, decoded)
-    })
+    const failsAnyway = tests.some((test) => test(record, decoded) === 'no match')
     return failsAnyway ? undefined : problem
   }
+}
+
+/** Compiles the condition on first use, because most searches decode every record. */
+function conditionTest(
+  condition: Condition,
+  compile: (conditions: readonly Condition[]) => RecordFilter,
+): (record: RecordData, decoded: DecodedParts) => Verdict {
+  let filter: RecordFilter | undefined
+  return (record, decoded) => {
+    if (problemOf(condition, record, decoded) !== undefined) return 'unknown'
+    filter ??= compile([condition])
+    return filter(record, decoded) ? 'match' : 'no match'
+  }
+}
+
+function firstProblem(
+  conditions: readonly Condition[],
+  record: RecordData,
+  decoded: DecodedParts,
+): string | undefined {
+  return conditions.map((each) => problemOf(each, record, decoded)).find(Boolean)
 }
 
 function problemOf(

@@ -86,7 +86,17 @@ t.test('records keep their order per key with any compression and acks', async (
         }))
         const responses = await producer.send({ topic, messages, acks, compression })
         if (acks === 0) t.strictSame(responses, [], 'acks=0 has no response')
-        else t.ok(responses.every((response) => response.errorCode === 0))
+        else {
+          const earlierRecords = responses.reduce(
+            (sum, { baseOffset }) => sum + Number(baseOffset),
+            0,
+          )
+          t.equal(
+            earlierRecords,
+            round * messages.length,
+            'the base offsets count the earlier rounds',
+          )
+        }
       }
       const received = await readAll(kafka, topic, 150)
       await producer.disconnect()
@@ -124,7 +134,7 @@ t.test('one call can produce to several topics', async (t) => {
   })
   t.strictSame(
     responses
-      .map(({ topicName, partition, errorCode }) => [topicName, partition, errorCode])
+      .map(({ topicName, partition, baseOffset }) => [topicName, partition, Number(baseOffset)])
       .sort(),
     [
       [topics[0], 0, 0],
@@ -139,7 +149,6 @@ t.test('an idempotent producer writes each message once and in order', async (t)
   const topic = await topicOf(kafka)
   const producer = producerOf(kafka, { idempotent: true })
   await producer.connect()
-  t.ok(producer.isIdempotent())
   const rounds = Array.from({ length: 20 }, (_, round) => round)
   for (const round of rounds) {
     await producer.send({ topic, messages: [{ value: `${round}a` }, { value: `${round}b` }] })
@@ -149,6 +158,13 @@ t.test('an idempotent producer writes each message once and in order', async (t)
   t.strictSame(
     received.map(({ message }) => String(message.value)),
     rounds.flatMap((round) => [`${round}a`, `${round}b`]),
+  )
+  // The types of kafkajs omit the header of a message's batch.
+  const batches = received.map(({ message }) => Reflect.get(message, 'batchContext'))
+  t.ok(Number(batches[0].producerId) >= 0, 'the broker has assigned and stored a producer id')
+  t.strictSame(
+    batches.map(({ firstSequence }) => firstSequence),
+    rounds.flatMap((round) => [2 * round, 2 * round]),
   )
 })
 

@@ -58,7 +58,7 @@ for (const [client, command] of Object.entries(CLIENTS)) {
         const steps = suite.history.slice(-20).join(' ')
         const requests = broker.journal
           .entries()
-          .slice(0, 80)
+          .slice(-80)
           .map(({ api, connection, request, errors }) =>
             [api, connection.split('-').at(-1), request.groupId, ...errors].join(' '),
           )

@@ -56,7 +56,7 @@ t.test('a failure prints one line and exits with 1, and a usage error exits with
   const directory = temporaryDirectory(t)
   writeFileSync(join(directory, 'bad.properties'), 'process.roles=broker\\u12')
   writeFileSync(join(directory, 'foreign.doc'), 'unrelated file')
-  const cases: [args: string[], line: RegExp][] = [
+  const usageErrors: [args: string[], line: RegExp][] = [
     [['--frobnicate'], /unknown option '--frobnicate'/],
     [['kafka-configs', '--describe'], /did you mean samsa tool kafka-configs\?/],
     [['kafka-topics.sh'], /did you mean samsa tool kafka-topics.sh\?/],
@@ -79,6 +79,11 @@ t.test('a failure prints one line and exits with 1, and a usage error exits with
       ['--fault', 'mishap'],
       /--fault: Invalid fault mishap: it must be JSON or start with one of error, delay/,
     ],
+    [['--set', 'x'], /--set x: expected key=value/],
+    [['--log-level', 'loud'], /--log-level loud: expected one of/],
+    [['--memory', '--data-dir', 'x'], /--memory cannot be used with --data-dir/],
+  ]
+  const failures: typeof usageErrors = [
     [
       ['--memory', '--port', '0', '--as-version', '9.9'],
       /Unknown Kafka release 9.9: it has to be one of/,
@@ -88,14 +93,14 @@ t.test('a failure prints one line and exits with 1, and a usage error exits with
       ['--memory', '--port', '0', '--seed', 'foreign.doc'],
       /foreign.doc: the name of a seed file must end/,
     ],
-    [['--set', 'x'], /--set x: expected key=value/],
-    [['--log-level', 'loud'], /--log-level loud: expected one of/],
-    [['--memory', '--data-dir', 'x'], /--memory cannot be used with --data-dir/],
     [['--config', 'none.properties'], /--config none.properties: no such file/],
     [['--config', 'bad.properties'], /--config bad.properties: Malformed/],
     [['--config', '.'], /--config .: EISDIR/],
     [['--memory', '--set', 'num.partitions=many'], /Invalid value many for configuration num.part/],
-    [['--memory', '--set', 'process.roles=broker'], /./],
+    [
+      ['--memory', '--set', 'process.roles=broker'],
+      /Missing required configuration "controller.listener.names"/,
+    ],
     [['--memory', '--set', 'authorizer.class.name=X'], /Unsupported authorizer.class.name X/],
     [
       ['--data-dir', '.', '--port', '0'],
@@ -104,13 +109,18 @@ t.test('a failure prints one line and exits with 1, and a usage error exits with
     [['--data-dir', 'foreign.doc', '--port', '0'], /foreign.doc can't be used/],
   ]
   const commandLine = new CommandLine(t, directory)
-  for (const [args, line] of cases) {
-    const { stdout, stderr, exitCode } = await commandLine.run(...args)
-    const isUsage = /\(see 'samsa .*--help'\)/.test(stderr)
-    t.equal(exitCode, isUsage ? 2 : 1, `${args.join(' ')}: exit code`)
-    t.match(stderr, line)
-    t.match(stderr, /^samsa: [^\n]+\n$/, 'one line')
-    t.equal(stdout, '')
+  for (const [cases, expectedCode] of [
+    [usageErrors, 2],
+    [failures, 1],
+  ] as const) {
+    for (const [args, line] of cases) {
+      const { stdout, stderr, exitCode } = await commandLine.run(...args)
+      t.equal(exitCode, expectedCode, `${args.join(' ')}: exit code`)
+      t.equal(/\(see 'samsa .*--help'\)/.test(stderr), cases === usageErrors, 'refers to the help')
+      t.match(stderr, line)
+      t.match(stderr, /^samsa: [^\n]+\n$/, 'one line')
+      t.equal(stdout, '')
+    }
   }
 })
 
