@@ -6,11 +6,13 @@ import { Queue } from '../util/queue.js'
 import type { FrameDispatcher, SaslAuthenticator } from './authentication.js'
 import type { ServerLimits } from './connection-limits.js'
 import { MALFORMED, type Reply, type RequestDispatcher } from './dispatcher.js'
+import { foreignProtocolCode } from './foreign-protocol.js'
 import type { FrameListener } from './frame-listener.js'
 import { FrameError, FrameReader } from './frame-reader.js'
 import type { Peer } from './handler.js'
 import type { LargeRequestReader, LargeRequests } from './large-requests.js'
 import { type MalformedLog, mayLackSizePrefix } from './malformed-log.js'
+import type { RefusalCode } from './refusal-code.js'
 
 /** Time that a client gets to close its side after the server has ended the connection, in ms. */
 const LINGER_MS = 500
@@ -49,9 +51,9 @@ export interface ConnectionOwner {
    *
    * @param bytes the start of the invalid data, if any
    */
-  refused(connection: Connection, reason: string, bytes?: Buffer): void
+  refused(connection: Connection, reason: string, bytes?: Buffer, code?: RefusalCode): void
   /** Like {@link refused}, for a reason that has been logged. */
-  reportRefusal(connection: Connection, reason: string): void
+  reportRefusal(connection: Connection, reason: string, bytes?: Buffer, code?: RefusalCode): void
 }
 
 /** A dispatched request. Responses are sent in the order of these entries. */
@@ -147,7 +149,7 @@ export class Connection implements SocketListener, LargeRequestReader {
       this.#enterIfLarge()
     } catch (error) {
       if (!(error instanceof FrameError)) throw error
-      this.owner.refused(this, error.message, error.bytes)
+      this.owner.refused(this, error.message, error.bytes, foreignProtocolCode(error.bytes))
       this.#reportSize(error.bytes)
       this.#isEnding = true
     }
@@ -369,7 +371,7 @@ export class Connection implements SocketListener, LargeRequestReader {
     this.#endIfDone()
   }
 
-  #send({ frame, release, close, throttleMs, reason, loggedReason }: Reply): void {
+  #send({ frame, release, close, throttleMs, reason, loggedReason, code }: Reply): void {
     if (this.#isClosed || this.#isDropping) {
       release?.()
       return
@@ -380,8 +382,8 @@ export class Connection implements SocketListener, LargeRequestReader {
       this.socket.write(frame, release)
     }
     if (close) {
-      if (reason !== undefined) this.owner.refused(this, reason)
-      if (loggedReason !== undefined) this.owner.reportRefusal(this, loggedReason)
+      if (reason !== undefined) this.owner.refused(this, reason, undefined, code)
+      if (loggedReason !== undefined) this.owner.reportRefusal(this, loggedReason, undefined, code)
       this.#isDropping = true
       this.finish()
       return

@@ -29,6 +29,7 @@ import {
 } from './handler.js'
 import { type Exchange, InterceptorChain, type RequestInterceptor } from './interceptor.js'
 import type { RequestQuotas } from './quotas.js'
+import type { RefusalCode } from './refusal-code.js'
 import type { RequestObserver } from './request-observer.js'
 import { asKafkaError } from './unexpected-error.js'
 import { listedApis, servedVersions } from './versions.js'
@@ -49,6 +50,8 @@ export interface Reply {
   readonly reason?: string
   /** Like `reason`, but already logged, so it is only reported to the frame listener. */
   readonly loggedReason?: string
+  /** Classifies `reason` or `loggedReason`. */
+  readonly code?: RefusalCode | undefined
   /** The log message, if the request is malformed. */
   readonly malformed?: string
 }
@@ -77,6 +80,9 @@ const MAX_THROTTLE_TIME_MS = 2 ** 31 - 1
 export const CLOSE: Reply = { frame: [], release: undefined, close: true, throttleMs: 0 }
 export const MALFORMED = 'Malformed request'
 const EMPTY_REPLY: Reply = { frame: [], release: undefined, close: false, throttleMs: 0 }
+
+/** The listener does not serve the API or the version of a request. */
+class UnservedRequestError extends DecodeError {}
 
 /** Serves one listener's APIs: decodes each request, calls its handler and encodes the response. */
 export class RequestDispatcher {
@@ -283,7 +289,10 @@ export class RequestDispatcher {
   #handlerOf({ requestApiKey, requestApiVersion }: RequestHeader): Handler {
     const handler = this.#handlers.get(requestApiKey)
     if (handler === undefined) {
-      throw new DecodeError(`${apiName(requestApiKey)} v${requestApiVersion} is not served here`, 0)
+      throw new UnservedRequestError(
+        `${apiName(requestApiKey)} v${requestApiVersion} is not served here`,
+        0,
+      )
     }
     return handler
   }
@@ -312,7 +321,7 @@ export class RequestDispatcher {
       const reason = isLegacy
         ? `${unsupported}; enable it with ${LEGACY_VERSIONS}=true`
         : unsupported
-      return this.#closeFor(new DecodeError(reason, 0), peer, frame)
+      return this.#closeFor(new UnservedRequestError(reason, 0), peer, frame)
     }
     const context = this.#contextOf(header, peer)
     const response = handler.refuse(undefined, error, context)
@@ -328,7 +337,8 @@ export class RequestDispatcher {
       const secretAt = credentialsOffset(frame)
       if (secretAt === 0) return { ...CLOSE, reason: 'a raw SASL token where a request must start' }
       const reason = secretAt === undefined ? error.message : withoutLengths(error.message)
-      return { ...CLOSE, reason, malformed: MALFORMED }
+      const code = error instanceof UnservedRequestError ? 'unsupported-version' : undefined
+      return { ...CLOSE, reason, code, malformed: MALFORMED }
     }
     this.#logger.error(
       { connectionId, err: error },

@@ -1,3 +1,5 @@
+import type { RefusalCode } from './refusal-code.js'
+
 /** The first four bytes of HTTP/1 and HTTP/2 requests. */
 const HTTP: ReadonlySet<string> = new Set([
   'GET ',
@@ -15,6 +17,10 @@ const HTTP: ReadonlySet<string> = new Set([
 const TLS_HANDSHAKE = 0x1603
 const CONTROL_API = 'the control API on the port set by --control-port'
 
+/** Returns the code for refusing the bytes that should be a request size, if they start a TLS handshake. */
+export const foreignProtocolCode = (start: Buffer): RefusalCode | undefined =>
+  start.length >= 4 && start.readUInt16BE(0) === TLS_HANDSHAKE ? 'tls-not-enabled' : undefined
+
 /**
  * Recognizes HTTP or TLS in the four bytes that should be a request size, and describes the remedy. Returns
  * undefined for anything else.
@@ -25,7 +31,7 @@ export function foreignProtocol(start: Buffer, forBrowsers = CONTROL_API): strin
   if (HTTP.has(start.toString('latin1', 0, 4))) {
     return `an HTTP request on a Kafka protocol port: use ${forBrowsers}`
   }
-  if (start.readUInt16BE(0) === TLS_HANDSHAKE) {
+  if (foreignProtocolCode(start) === 'tls-not-enabled') {
     return (
       'a TLS handshake on a plaintext listener: disable TLS in the client ' +
       '(security.protocol=PLAINTEXT, or ssl: false)'

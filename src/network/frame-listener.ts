@@ -1,4 +1,5 @@
 import type { Peer } from './handler.js'
+import type { RefusalCode } from './refusal-code.js'
 
 /**
  * Observes the frames on a server's connections, in order. The buffers belong to the connection, so a listener must
@@ -23,7 +24,7 @@ export interface FrameListener {
    *
    * @param bytes the start of the invalid data, if any
    */
-  refused(peer: Peer, reason: string, bytes?: Buffer): void
+  refused(peer: Peer, reason: string, bytes?: Buffer, code?: RefusalCode): void
   /**
    * Reports data that does not match its size prefix, usually because the connection ends within a frame.
    *

@@ -1,4 +1,5 @@
 import type { HandlerResponse, Peer, RequestContext } from './handler.js'
+import type { RefusalCode } from './refusal-code.js'
 
 /**
  * Receives the outcome of each client request. Unlike an interceptor, it cannot change anything, and
@@ -8,5 +9,5 @@ export interface RequestObserver {
   /** Called before the response is encoded. */
   responded(context: RequestContext, request: unknown, response: HandlerResponse<unknown>): void
   /** Reports why the server closes a connection. The reason contains no secrets. */
-  refused(peer: Peer, reason: string): void
+  refused(peer: Peer, reason: string, code?: RefusalCode): void
 }

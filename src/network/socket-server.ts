@@ -21,6 +21,7 @@ import { ABANDONED_HANDSHAKE, Handshakes, handshakeFailure } from './handshakes.
 import { LargeRequests } from './large-requests.js'
 import { MalformedLog } from './malformed-log.js'
 import { newPeer } from './peer.js'
+import type { RefusalCode } from './refusal-code.js'
 import type { RequestObserver } from './request-observer.js'
 
 const MIN_IDLE_CHECK_MS = 10
@@ -206,7 +207,11 @@ export class SocketServer implements ConnectionOwner {
     if (!this.#connections.delete(connection)) return
     const handshakes = this.#handshakes.get(connection.peer.listener)
     if (handshakes?.isActive(connection) && connection.peer.clientClosedMs !== undefined) {
-      this.#options.observer?.refused(connection.peer, ABANDONED_HANDSHAKE)
+      this.#options.observer?.refused(
+        connection.peer,
+        ABANDONED_HANDSHAKE,
+        'tls-handshake-abandoned',
+      )
     }
     handshakes?.remove(connection)
     this.frameListener?.closed(connection.peer)
@@ -235,19 +240,21 @@ export class SocketServer implements ConnectionOwner {
 
   insecure(connection: Connection, error: NetworkError): void {
     const reason = handshakeFailure(error)
-    this.frameListener?.refused(connection.peer, reason)
-    this.#options.observer?.refused(connection.peer, `SSL handshake failed: ${reason}`)
+    const code =
+      error.code === 'ERR_SSL_WRONG_VERSION_NUMBER' ? 'tls-required' : 'tls-handshake-failed'
+    this.frameListener?.refused(connection.peer, reason, undefined, code)
+    this.#options.observer?.refused(connection.peer, `SSL handshake failed: ${reason}`, code)
     this.#log.warn(connection.peer, reason, 'SSL handshake failed')
   }
 
-  refused(connection: Connection, reason: string, bytes?: Buffer): void {
-    this.reportRefusal(connection, reason, bytes)
+  refused(connection: Connection, reason: string, bytes?: Buffer, code?: RefusalCode): void {
+    this.reportRefusal(connection, reason, bytes, code)
     this.#log.warn(connection.peer, reason, 'Closing connection')
   }
 
-  reportRefusal({ peer }: Connection, reason: string, bytes?: Buffer): void {
-    this.frameListener?.refused(peer, reason, bytes)
-    this.#options.observer?.refused(peer, reason)
+  reportRefusal({ peer }: Connection, reason: string, bytes?: Buffer, code?: RefusalCode): void {
+    this.frameListener?.refused(peer, reason, bytes, code)
+    this.#options.observer?.refused(peer, reason, code)
   }
 
   #accept(socket: NetworkSocket, listener: string): void {

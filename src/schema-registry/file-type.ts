@@ -19,7 +19,7 @@ export function schemaTypeOfFile(path: string, text: string): SchemaType | undef
 
 function isNamedAvroType(text: string): boolean {
   try {
-    const json = parseJson(text, { comments: true })
+    const json = parseJson(text, { allowComments: true })
     return isObject(json) && NAMED_AVRO_TYPES.includes(json.get('type'))
   } catch (error) {
     if (error instanceof JsonError) return false

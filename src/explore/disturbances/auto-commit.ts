@@ -81,7 +81,7 @@ class KillAtCommit implements DisturbanceHandler {
     if (clock.isOver) return
     this.#isFinished = true
     if (shouldKill) {
-      clock.note('DISTURBANCE: SIGKILL to the service')
+      clock.note('DISTURBANCE: SIGKILL to the service', 'disturbance')
       await kill()
     } else {
       clock.note('no automatic commit interrupted the work, so the service is not killed')

@@ -6,9 +6,8 @@ import type { ErrorName } from '../../protocol/errors.js'
 import type { InitProducerIdRequest } from '../../protocol/schema/init-producer-id.js'
 import type { ProduceRequest } from '../../protocol/schema/produce.js'
 import type { KnownHangs } from '../evidence/known-hangs.js'
-import { problemOf, type Step, type Traffic } from '../evidence/traffic.js'
+import type { Step, Traffic } from '../evidence/traffic.js'
 import { isCommit, isSetup, type RequestDisturbance, splitsInput } from '../planning/plan.js'
-import { LATE_WRITE } from '../trial/trial-clock.js'
 import type { Call, DisturbanceContext, DisturbanceHandler, Response } from './disturbance.js'
 import { createHandler } from './disturbance-handlers.js'
 import { errorResponse } from './error-responses.js'
@@ -160,11 +159,7 @@ export class Disturber implements RequestInterceptor {
     if (step.api === 'Produce') await this.#pending[0]?.handler.beforeProduce?.()
     const call = { exchange, step, apply, refuse }
     const response = await (this.#diversion?.(call) ?? this.#fireOrApply(call))
-    if (step.problem === undefined) step.problem = `not applied, ${problemOf(response)}`
-    else if (step.problem === '' && problemOf(response) !== '') {
-      step.problem = step.api === 'Fetch' ? problemOf(response) : `applied, ${problemOf(response)}`
-    }
-    traffic.responded(step)
+    traffic.responded(step, response)
     return response
   }
 
@@ -172,7 +167,7 @@ export class Disturber implements RequestInterceptor {
     const { clock, onProgress } = this.options
     onProgress(step)
     if (step.api !== 'Fetch' && this.#connections.isAbandoned(context.peer))
-      clock.note(`${LATE_WRITE}: ${step.text}`)
+      clock.note(`applied after its client had exited or disconnected: ${step.text}`, 'late-write')
     if (isCommit(step.api)) for (const handler of this.#fired) handler.onCommit?.()
   }
 

@@ -4,7 +4,7 @@ import { ApiKey } from '../../protocol/api-keys.js'
 import { isAtRequest } from '../planning/plan.js'
 import type { TrialClock } from '../trial/trial-clock.js'
 import { isLibrdkafka } from './commit-timer.js'
-import { problemOf } from './traffic.js'
+import { errorsOf, problemOf } from './traffic.js'
 
 const ENDS_WAIT: ReadonlySet<number> = new Set([
   ApiKey.TxnOffsetCommit,
@@ -36,7 +36,9 @@ export class KnownHangs {
     const atMs = this.clock.nowMs()
     if (apiKey === ApiKey.AddOffsetsToTxn && problemOf(response) === '') this.#waitingSinceMs = atMs
     if (apiKey !== ApiKey.OffsetFetch || this.clock.fired.size === 0) return
-    const hasMissed = /NOT_COORDINATOR|COORDINATOR_NOT_AVAILABLE/.test(problemOf(response))
+    const hasMissed = errorsOf(response).some(
+      (error) => error === 'NOT_COORDINATOR' || error === 'COORDINATOR_NOT_AVAILABLE',
+    )
     this.#failedLookup = hasMissed ? { peer, atMs } : undefined
   }
 

@@ -215,10 +215,19 @@ export class Traffic {
   }
 
   /** Records the outcome of a step as its client sees it. */
-  responded(step: Step): void {
+  responded(step: Step, response: HandlerResponse<unknown>): void {
+    const problem = problemOf(response)
+    // The broker's own errors for other APIs are part of normal operation, such as a rebalance.
+    let isFailure = step.api === 'Produce' || response === CLOSE_CONNECTION
+    if (step.problem === undefined) {
+      step.problem = `not applied, ${problem}`
+      isFailure = true
+    } else if (step.problem === '' && problem !== '') {
+      step.problem = step.api === 'Fetch' ? problem : `applied, ${problem}`
+      isFailure ||= step.api !== 'Fetch'
+    }
     step.respondedMs = this.nowMs()
     const isReceived = step.problem === ''
-    const isFailure = step.api === 'Produce' || /applied|closed/.test(step.problem!)
     for (const key of [step.api, ...step.effects.map(([each]) => each)]) {
       if (isReceived) this.unretried.delete(key)
       else if (isFailure && this.unretried.size < MAX_WRITTEN_RECORDS) this.unretried.add(key)
@@ -365,7 +374,11 @@ export class Traffic {
 
 /** Returns the errors in a response, or an empty string. */
 export const problemOf = (response: HandlerResponse<unknown>): string =>
-  response === CLOSE_CONNECTION ? 'connection closed' : errorsIn(messageOf(response)).join(', ')
+  response === CLOSE_CONNECTION ? 'connection closed' : errorsOf(response).join(', ')
+
+/** Returns the names of a response's errors. */
+export const errorsOf = (response: HandlerResponse<unknown>): readonly string[] =>
+  errorsIn(messageOf(response))
 
 export function messageOf(response: HandlerResponse<unknown>): unknown {
   if (typeof response === 'symbol') return undefined

@@ -48,7 +48,7 @@ export class Supervisor {
       if (isOwn) this.stops.push({ atMs: clock.nowMs(), status })
       if (this.#second !== undefined) continue
       const event = status === 'SIGKILL' && !isOwn ? 'killed' : `exited (${describeExit(status)})`
-      clock.note(`service ${event}; restarting it`)
+      clock.note(`service ${event}; restarting it`, 'restart')
       if (isOwn) await clock.wait(Math.min(MAX_BACKOFF_MS, FIRST_BACKOFF_MS * 2 ** exits++))
       await beforeRestart()
     }

@@ -4,12 +4,11 @@ import { type Disturbance, describe } from '../planning/plan.js'
 const MAX_EVENTS = 1000
 const POLL_MS = 50
 
-/** The start of the event for a write that outlived its client. */
-export const LATE_WRITE = 'applied after its client had exited or disconnected'
-
 export interface TimedEvent {
   readonly atMs: number
   readonly event: string
+  /** Marks the events that the verdict depends on. A late write has outlived its client. */
+  readonly kind?: 'disturbance' | 'restart' | 'late-write' | undefined
 }
 
 /** The time, timers and events of one trial. */
@@ -55,13 +54,13 @@ export class TrialClock {
     return false
   }
 
-  note(event: string): void {
-    if (this.events.length < MAX_EVENTS) this.events.push({ atMs: this.nowMs(), event })
+  note(event: string, kind?: TimedEvent['kind']): void {
+    if (this.events.length < MAX_EVENTS) this.events.push({ atMs: this.nowMs(), event, kind })
   }
 
   fire(disturbance: Disturbance): void {
     this.fired.set(disturbance, this.nowMs())
-    this.note(`DISTURBANCE: ${describe(disturbance)}`)
+    this.note(`DISTURBANCE: ${describe(disturbance)}`, 'disturbance')
   }
 
   /** Resolves after `ms`, or when the trial ends. */

@@ -79,6 +79,8 @@ export interface TrialRecord extends Observation {
   /** The time spent on learning that period after the test, in ms. It does not count against the budget. */
   readonly commitWaitMs?: number
   readonly brokerWarnings: readonly string[]
+  /** Whether a broker has closed a connection because of the client's data. */
+  readonly hasRefusedClient: boolean
   readonly testOutput: string
   readonly serviceOutput: string
   /** The service's output up to its first exit with an error, if there was one. */
@@ -104,7 +106,9 @@ export async function runTrial(setup: TrialSetup, options: TrialOptions): Promis
         new Trial(setup, options, broker, { run, exchange }).run(),
       ),
     )
-    return { ...record, brokerWarnings: [...warnings] }
+    const failures = broker.parts.instruments.histories().flatMap((each) => each.failures.all)
+    const hasRefusedClient = failures.some(({ api }) => api === undefined)
+    return { ...record, hasRefusedClient, brokerWarnings: [...warnings] }
   } finally {
     await broker.close()
   }
@@ -164,7 +168,7 @@ class Trial {
     return new ExtraRecordWriter(extra, sample, running, this.#clock, systemClock.now, isReceiving)
   }
 
-  async run(): Promise<Omit<TrialRecord, 'brokerWarnings'>> {
+  async run(): Promise<Omit<TrialRecord, 'brokerWarnings' | 'hasRefusedClient'>> {
     const { signal } = this.setup
     const { plan, timeoutMs } = this.options
     const [clock, probe] = [this.#clock, this.#probe]

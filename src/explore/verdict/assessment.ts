@@ -198,8 +198,7 @@ function endedWhileDown({ stops, steps, setupSteps, durationMs, events }: TrialR
   const stop = stops.findLast(({ atMs }) => atMs <= durationMs + LATE_MS)
   if (stop === undefined) return false
   const restartMs =
-    events.find(({ atMs, event }) => atMs >= stop.atMs && event.endsWith('restarting it'))?.atMs ??
-    stop.atMs
+    events.find(({ atMs, kind }) => atMs >= stop.atMs && kind === 'restart')?.atMs ?? stop.atMs
   const firstMs = (all: typeof steps): number =>
     all.find(({ atMs }) => atMs > restartMs)?.atMs ?? Infinity
   return durationMs < Math.min(firstMs(steps), firstMs(setupSteps) + READY_MS)

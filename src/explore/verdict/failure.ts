@@ -4,7 +4,7 @@ import type { Step } from '../evidence/traffic.js'
 import type { ExploreFailure } from '../exploration.js'
 import { describePlan, planId } from '../planning/plan.js'
 import type { TrialRecord } from '../trial/trial.js'
-import { LATE_WRITE, type TimedEvent } from '../trial/trial-clock.js'
+import type { TimedEvent } from '../trial/trial-clock.js'
 import type { Assessment } from './assessment.js'
 import { causeOf } from './causes.js'
 
@@ -53,11 +53,12 @@ function causeWithoutDisturbance({
   status,
   firstRequestMs,
   states,
+  hasRefusedClient,
   brokerWarnings,
   habits,
   crashOutput,
 }: TrialRecord): string {
-  if (brokerWarnings.some((each) => each.startsWith('Closing connection'))) {
+  if (hasRefusedClient && brokerWarnings.length > 0) {
     return 'The broker closed a connection, for the reason in its warnings. Use --set to change broker settings.'
   }
   if (firstRequestMs === undefined && crashOutput !== undefined) {
@@ -129,18 +130,16 @@ function timelineOf({ steps: data, setupSteps, events }: TrialRecord): readonly 
   const setup = setupSteps.filter(({ problem }) => data.length === 0 || problem !== '')
   const steps = [...data, ...setup].map(eventOf)
   const all = [...steps, ...events].sort((a, b) => a.atMs - b.atMs)
-  const marks = all.flatMap(({ event }, index) => (event.startsWith('DISTURBANCE') ? index : []))
-  const lateWrites = all
-    .filter(({ event }) => event.startsWith(LATE_WRITE))
-    .slice(0, MAX_LATE_WRITES)
+  const marks = all.flatMap(({ kind }, index) => (kind === 'disturbance' ? index : []))
+  const lateWrites = all.filter(({ kind }) => kind === 'late-write').slice(0, MAX_LATE_WRITES)
   const isShown = (index: number): boolean =>
     lateWrites.includes(all[index]!) ||
     index >= all.length - LAST_EVENTS ||
     (marks.length > 0 ? marks : [0]).some(
       (mark) => index >= mark - EVENTS_BEFORE && index <= mark + EVENTS_AFTER,
     )
-  return all.flatMap((each, index) => {
-    if (isShown(index)) return each
-    return index > 0 && isShown(index - 1) ? { atMs: each.atMs, event: '…' } : []
+  return all.flatMap(({ atMs, event }, index) => {
+    if (isShown(index)) return { atMs, event }
+    return index > 0 && isShown(index - 1) ? { atMs, event: '…' } : []
   })
 }

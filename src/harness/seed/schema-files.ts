@@ -1,7 +1,7 @@
 import { schemaTypeOfFile } from '../../schema-registry/file-type.js'
 import type { SchemaReference, SchemaType } from '../../schema-registry/model.js'
+import { importsOf, topLevelAvroNames } from '../../schema-registry/schema-imports.js'
 import { textOf } from '../../util/text.js'
-import { importsOf, topLevelAvroNames } from './schema-imports.js'
 import {
   LATEST_VERSION,
   type SchemaSeed,
@@ -12,6 +12,7 @@ import {
 import { directoryOf, pathIn, type SeedStorage } from './seed-storage.js'
 
 const MAX_SCHEMA_MIB = 32
+const ABSOLUTE_URI = /^(\/|[a-z][a-z\d+.-]*:)/i
 /** The start of a message about a subject, or about one of its versions. */
 const SUBJECT_KEY = /^schemas\.(.+?)(?:\.versions\[(\d+)\])?: /
 
@@ -91,6 +92,7 @@ export class SchemaFiles {
     if (given.references !== undefined) return { schema, schemaType, references: given.references }
     const references: SchemaReference[] = []
     for (const name of await importsOf(schemaType, schema)) {
+      if (schemaType === 'JSON' && ABSOLUTE_URI.test(name)) continue
       // The registry reports a name that nothing defines.
       const found = this.#find(schemaType, name, path)
       if (found === undefined || found === path) continue

@@ -11,7 +11,7 @@ import type { SchemaRegistry } from '../../schema-registry/registry.js'
 import { RegistryError } from '../../schema-registry/registry-error.js'
 import { type SubjectSeed, schemaContent } from './schema-seed.js'
 import type { TopicSeed } from './seed.js'
-import { registerSubjects } from './subject-registration.js'
+import { RejectedSchemaError, registerSubjects } from './subject-registration.js'
 import type { SeedVersions } from './subject-updates.js'
 
 /** A subject's latest schema. It has no id until the seed has registered it. */
@@ -50,7 +50,7 @@ export class SeedSerializer {
         if (error instanceof InvalidValueError) {
           throw new TypeError(`${at(indexes[error.index]!)}: ${error.message}`, { cause: error })
         }
-        if (error instanceof RegistryError && !error.message.startsWith('schemas.')) {
+        if (error instanceof RegistryError && !(error instanceof RejectedSchemaError)) {
           error.message = `topics.${topic}.${part}Schema: ${error.message}`
         }
         throw error

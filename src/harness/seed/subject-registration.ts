@@ -2,7 +2,10 @@ import type { SchemaRegistry } from '../../schema-registry/registry.js'
 import { RegistryError } from '../../schema-registry/registry-error.js'
 import { type SubjectSeeds, schemaContent } from './schema-seed.js'
 
-/** @throws RegistryError that names the subject */
+/** The registry has rejected a seed's schema. The message names its subject and version. */
+export class RejectedSchemaError extends RegistryError {}
+
+/** @throws RejectedSchemaError */
 export async function registerSubjects(
   registry: SchemaRegistry,
   subjects: SubjectSeeds,
@@ -18,7 +21,7 @@ export async function registerSubjects(
         if (!(error instanceof RegistryError)) throw error
         const { status, errorCode, message } = error
         const summary = `schemas.${subject}.versions[${i}]: ${message}`
-        throw new RegistryError(status, errorCode, summary, { cause: error })
+        throw new RejectedSchemaError(status, errorCode, summary, { cause: error })
       }
     }
   }

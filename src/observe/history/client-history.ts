@@ -7,6 +7,7 @@ import {
   PooledResponse,
   type RequestContext,
 } from '../../network/handler.js'
+import type { RefusalCode } from '../../network/refusal-code.js'
 import type { RequestObserver } from '../../network/request-observer.js'
 import { ApiKey, apiName } from '../../protocol/api-keys.js'
 import { fetchingReplica } from '../../protocol/fetch-replica.js'
@@ -18,7 +19,7 @@ import type { MetadataResponse } from '../../protocol/schema/metadata.js'
 import type { ProduceRequest, ProduceResponse } from '../../protocol/schema/produce.js'
 import { bounded, evictOldest } from './bounds.js'
 import { ConnectionHistory } from './connection-history.js'
-import { failuresIn, hasError, RecentFailures } from './failures.js'
+import { type FailureEvent, failuresIn, hasError, RecentFailures } from './failures.js'
 import { MemberHistories } from './member-history.js'
 
 /** Maximum number of closed connections of consumers, of producers, and of other clients. */
@@ -60,8 +61,8 @@ export class ClientHistory implements RequestObserver {
     for (const connection of this.#open) connection.clear()
   }
 
-  refused(peer: Peer, reason: string): void {
-    this.failures.add(this.#connectionOf(peer), { detail: bounded(reason) })
+  refused(peer: Peer, reason: string, refusal?: RefusalCode): void {
+    this.failures.add(this.#connectionOf(peer), { refusal, detail: bounded(reason) })
   }
 
   responded(context: RequestContext, request: unknown, sent: HandlerResponse<unknown>): void {
@@ -131,8 +132,11 @@ export class ClientHistory implements RequestObserver {
     const api = apiName(connection.lastApiKey)!
     const [only, other] = topicData ?? []
     const topic = only && !other ? bounded(only.name || only.topicId) : undefined
-    const detail = acks === 0 ? 'a write with acks=0 was rejected' : undefined
-    this.failures.add(connection, { api, topic, detail })
+    const cause: FailureEvent =
+      acks === 0
+        ? { refusal: 'unacknowledged-write', detail: 'a write with acks=0 was rejected' }
+        : {}
+    this.failures.add(connection, { api, topic, ...cause })
   }
 
   #connectionOf(peer: Peer): ConnectionHistory {

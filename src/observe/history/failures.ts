@@ -1,4 +1,5 @@
 import type { RequestContext } from '../../network/handler.js'
+import type { RefusalCode } from '../../network/refusal-code.js'
 import { type ApiName, apiName } from '../../protocol/api-keys.js'
 import { type ErrorName, errorName } from '../../protocol/errors.js'
 import { HEADER_SIZE, recordsCount } from '../../protocol/records/batch.js'
@@ -32,6 +33,8 @@ export interface FailureEvent {
   readonly api?: ApiName
   /** Undefined if the broker closed the connection. */
   readonly error?: ErrorName
+  /** The cause for closing the connection, if it has a code. */
+  readonly refusal?: RefusalCode | undefined
   readonly principal?: string
   /** A name or an id. */
   readonly topic?: string | undefined

@@ -259,7 +259,8 @@ export class SaslAuthenticator implements PeerLogin {
         : 'authenticating; configure it to use SASL'
     const reason = `the client sent ${api} before ${remedy}`
     this.#fail('', reason)
-    return { ...CLOSE, loggedReason: reason }
+    const code = key === ApiKey.SaslAuthenticate ? undefined : 'sasl-required'
+    return { ...CLOSE, loggedReason: reason, code }
   }
 
   #refuse(frame: Buffer, peer: Peer): Reply | Promise<Reply> {
@@ -280,7 +281,11 @@ export class SaslAuthenticator implements PeerLogin {
       const message = this.#reportFailure(error, mistake)
       if (mistake !== undefined || message === undefined) return this.#closeAfterDelay(CLOSE)
       // A raw token has no error response, from which the console could read the cause.
-      return this.#closeAfterDelay({ ...CLOSE, loggedReason: printable(message) })
+      return this.#closeAfterDelay({
+        ...CLOSE,
+        loggedReason: printable(message),
+        code: 'authentication-failed',
+      })
     }
   }
 

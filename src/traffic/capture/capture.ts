@@ -1,6 +1,7 @@
 import type { Clock } from '../../env/time/clock.js'
 import type { FrameListener } from '../../network/frame-listener.js'
 import type { Peer } from '../../network/handler.js'
+import type { RefusalCode } from '../../network/refusal-code.js'
 import { SIZE_BYTES } from '../../protocol/big-endian.js'
 import { credentialsOffset, diagnoseSaslFraming } from '../../protocol/mistakes/credentials.js'
 import { diagnoseFrame } from '../../protocol/mistakes/diagnose.js'
@@ -198,7 +199,7 @@ export class Capture {
         if (kind === 'response') this.#incompleteResponse(of(peer), bytes, length)
         else this.#end(this.#addUnframed(of(peer), bytes, length, true), 'closed')
       },
-      refused: (peer, reason, bytes) => this.#refused(of(peer), reason, bytes),
+      refused: (peer, reason, bytes, code) => this.#refused(of(peer), reason, bytes, code),
       closed: (peer) => {
         of(peer).connection.isClosed = true
         for (const each of conversations.get(peer)?.end() ?? []) this.#end(each, 'closed')
@@ -312,11 +313,12 @@ export class Capture {
   }
 
   /** Records a connection closed because of its oldest pending request, or because of non-Kafka data. */
-  #refused(conversation: Conversation, reason: string, bytes?: Buffer): void {
+  #refused(conversation: Conversation, reason: string, bytes?: Buffer, code?: RefusalCode): void {
     const exchange =
       (bytes === undefined ? conversation.oldest : undefined) ??
       this.#addUnframed(conversation, bytes ?? Buffer.alloc(0), bytes?.length ?? 0, false)
     exchange.refusal = reason
+    exchange.refusalCode = code
     this.#end(exchange, 'closed')
   }
 

@@ -1,3 +1,4 @@
+import type { RefusalCode } from '../../network/refusal-code.js'
 import type { ApiName } from '../../protocol/api-keys.js'
 import type { ErrorName } from '../../protocol/errors.js'
 import type { FrameDiagnosis } from '../../protocol/mistakes/mistake.js'
@@ -70,6 +71,7 @@ export interface Exchange {
   readonly groups: readonly string[]
   /** The reason, if this request caused the connection to be closed. */
   readonly refusal: string | undefined
+  readonly refusalCode?: RefusalCode | undefined
   /** Computed on demand, with a rate limit on the search for mistakes. */
   readonly malformed: Malformed
   /** Completes a search that the rate limit has ended. */

@@ -1,3 +1,4 @@
+import type { RefusalCode } from '../../network/refusal-code.js'
 import type { ApiName } from '../../protocol/api-keys.js'
 import { type Api, apis } from '../../protocol/apis.js'
 import { decodeRequestHeader, type RequestHeader } from '../../protocol/codec/headers.js'
@@ -24,6 +25,7 @@ export class StoredExchange implements Exchange {
   durationMs: number | undefined
   closedMs: number | undefined
   refusal: string | undefined
+  refusalCode: RefusalCode | undefined
   revision = 0
   /** By frame: null if it is valid, and undefined until it has been analyzed. */
   readonly diagnoses: { [side in Side]?: FrameDiagnosis | null | undefined } = {}

@@ -1,5 +1,5 @@
 import { CLOSED_WITHOUT_RESPONSE } from '../../client/connection-errors.js'
-import { foreignProtocol } from '../../network/foreign-protocol.js'
+import { foreignProtocol, foreignProtocolCode } from '../../network/foreign-protocol.js'
 import type { FrameListener } from '../../network/frame-listener.js'
 import type { Peer } from '../../network/handler.js'
 import { ApiKey } from '../../protocol/api-keys.js'
@@ -84,7 +84,12 @@ export class FrameReporter {
     this.#isDropped = true
     const reason = describeDisconnect({ unfinished, oldestPending, hasResponded })
     if (reason === undefined) return
-    this.listener.refused(this.peer, reason, unfinished.length > 0 ? unfinished : undefined)
+    this.listener.refused(
+      this.peer,
+      reason,
+      unfinished.length > 0 ? unfinished : undefined,
+      foreignProtocolCode(unfinished),
+    )
   }
 
   closed(): void {

@@ -1,11 +1,9 @@
 import { parseReference, requireNoOtherWriter } from '../../../schema-registry/administration.js'
 import { schemaTypeOfFile } from '../../../schema-registry/file-type.js'
-import {
-  SCHEMA_TYPES,
-  type SchemaRequest,
-  type SubjectSchema,
-} from '../../../schema-registry/model.js'
+import type { SchemaContent } from '../../../schema-registry/model.js'
+import { SCHEMA_TYPES, type SubjectSchema } from '../../../schema-registry/model.js'
 import { REGISTRY_ERRORS, RegistryError } from '../../../schema-registry/registry-error.js'
+import { importsOf } from '../../../schema-registry/schema-imports.js'
 import { plural } from '../../../util/format.js'
 import { indentJson } from '../../../util/json.js'
 import { mapInBatches } from '../../../util/map-in-batches.js'
@@ -23,10 +21,6 @@ const ALREADY_DELETED: readonly number[] = [
   REGISTRY_ERRORS.SUBJECT_SOFT_DELETED[1],
   REGISTRY_ERRORS.SCHEMA_VERSION_SOFT_DELETED[1],
 ]
-
-/** The errors for a Protobuf import and a JSON Schema `$ref`. */
-const UNRESOLVED_REFERENCE = /no reference matches|nor the name of one of its references/
-const UNDEFINED_AVRO_TYPE = /the type \S+ is not defined/
 
 const registry: Options = { 'schema-registry': registryOption }
 const deleted: Options = { deleted: { help: 'Include soft-deleted schemas' }, ...registry }
@@ -102,7 +96,10 @@ export const schemaCommands: readonly CommandForm[] = [
     run: withSchemas(async (call, schemas) => {
       const [subject, request] = [call.args[0]!, await requestOf(call)]
       await requireWritable(call)
-      const { id, version } = await schemas.register(subject, request, normalization(call))
+      const { id, version } = await withReferenceAdvice(
+        request,
+        schemas.register(subject, request, normalization(call)),
+      )
       const line = `registered ${cell(subject)} version ${version} with id ${id}`
       return { json: { subject, version, id }, lines: [line] }
     }),
@@ -137,24 +134,36 @@ function withSchemas(
     ).openSchemaStore(call)
     try {
       return await run(call, schemas)
-    } catch (error) {
-      if (error instanceof RegistryError && UNRESOLVED_REFERENCE.test(error.message)) {
-        error.message += '. Register that file, and add --reference NAME=SUBJECT:VERSION'
-      } else if (error instanceof RegistryError && UNDEFINED_AVRO_TYPE.test(error.message)) {
-        error.message +=
-          '. If another file defines it, register that file, and add --reference NAME=SUBJECT:VERSION'
-      }
-      throw error
     } finally {
       await formats.close()
     }
   }
 }
 
+/** Adds advice if the registry rejects a schema that uses a name without a `--reference`. */
+async function withReferenceAdvice<T>(request: SchemaContent, response: Promise<T>): Promise<T> {
+  try {
+    return await response
+  } catch (error) {
+    if (!(error instanceof RegistryError) || error.errorCode !== REGISTRY_ERRORS.INVALID_SCHEMA[1])
+      throw error
+    const { schemaType, schema, references } = request
+    const imports = await importsOf(schemaType, schema)
+    if (imports.every((used) => references.some(({ name }) => name === used))) throw error
+    // An unknown Avro type can also be a misspelling.
+    const action = schemaType === 'AVRO' ? 'If another file defines it, register' : 'Register'
+    error.message += `. ${action} that file, and add --reference NAME=SUBJECT:VERSION`
+    throw error
+  }
+}
+
 async function check(call: CommandContext, schemas: Schemas): Promise<CommandOutput> {
   const [subject, file, version] = [call.args[0]!, call.args[1]!, parseVersion(call.args[2])]
   const request = await requestOf(call)
-  const json = await schemas.compatibility(subject, version, request, normalization(call))
+  const json = await withReferenceAdvice(
+    request,
+    schemas.compatibility(subject, version, request, normalization(call)),
+  )
   if (json.isCompatible) return { json, lines: [cell(`${file} is compatible with ${subject}`)] }
   const lines = call.has('json') ? [escapeJson(JSON.stringify(json))] : json.messages.map(cell)
   for (const line of lines) call.print(line)
@@ -196,7 +205,7 @@ async function requireWritable(call: CommandContext): Promise<void> {
 
 const normalization = (call: CommandContext) => ({ normalize: call.has('normalize') })
 
-async function requestOf(call: CommandContext): Promise<SchemaRequest> {
+async function requestOf(call: CommandContext): Promise<SchemaContent> {
   const file = call.args[1]!
   const schema = (await import('../../context/schema-store.js')).readSchemaFile(file)
   const type = call.value('type')?.toUpperCase() ?? schemaTypeOfFile(file, schema)

@@ -85,7 +85,7 @@ const isMalformed = ({ malformed }: Exchange): boolean =>
   Object.values(malformed).some((each) => each?.severity === 'error')
 
 function ruleOfExchange(exchange: Exchange): RuleName {
-  if (exchange.refusal !== undefined) return ruleOf({ detail: exchange.refusal })!
+  if (exchange.refusal !== undefined) return ruleOf({ refusal: exchange.refusalCode })!
   if (isMalformed(exchange)) return 'invalid-request'
   return errorRules(exchange)[0] ?? 'no-response'
 }

@@ -28,17 +28,6 @@ const ERROR_RULES: Readonly<Partial<Record<ErrorName, RuleName>>> = {
   UNSUPPORTED_SASL_MECHANISM: 'sasl-mechanism',
 }
 
-/** The first pattern that matches the broker's reason for closing a connection applies. */
-const REASON_RULES: readonly (readonly [RegExp, RuleName])[] = [
-  [/TLS handshake on a plaintext listener/, 'tls-not-enabled'],
-  [/plaintext to a TLS listener/, 'tls-required'],
-  [/^SSL handshake failed/, 'tls-handshake-failed'],
-  [/before authenticating/, 'sasl-required'],
-  [/^Authentication failed/, 'authentication-failed'],
-  [/is not served/, 'unsupported-version'],
-  [/acks=0/, 'unacknowledged-write'],
-]
-
 /** Clients recover from these by rejoining or reinitializing, although Kafka does not call them retriable. */
 const RECOVERABLE: ReadonlySet<ErrorName> = new Set([
   'FENCED_MEMBER_EPOCH',
@@ -55,14 +44,14 @@ export const isAdminApi = (api = ''): boolean =>
   /Describe|Alter|Delete|^Create|^Elect|^List(?!Offsets)/.test(api)
 
 /** Returns the rule of a failure, or undefined if a correct client can cause it on purpose. */
-export function ruleOf({ api, error, detail = '' }: FailureEvent): RuleName | undefined {
-  if (error === undefined)
-    return (
-      REASON_RULES.find(([pattern]) => pattern.test(detail))?.[1] ??
-      (api ? 'failed-request' : 'invalid-request')
-    )
+export function ruleOf({ api, error, refusal }: FailureEvent): RuleName | undefined {
+  if (refusal === 'tls-handshake-abandoned') return 'tls-handshake-failed'
+  // The other codes have rules of the same name.
+  if (refusal !== undefined) return refusal
+  if (error === undefined) return api ? 'failed-request' : 'invalid-request'
   if ((isAdminApi(api) || api === 'OffsetFetch') && ANSWERS.test(error)) return undefined
-  if (api === 'CreatePartitions' && /already has|currently has/.test(detail)) return undefined
+  // The topic already has at least the requested number of partitions.
+  if (api === 'CreatePartitions' && error === 'INVALID_PARTITIONS') return undefined
   if (api === 'LeaveGroup' || api?.includes('Telemetry')) return undefined
   if (error.endsWith('AUTHORIZATION_FAILED')) return 'not-authorized'
   if (api === 'SaslHandshake' && error === 'ILLEGAL_SASL_STATE') return 'sasl-not-enabled'

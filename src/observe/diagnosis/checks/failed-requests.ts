@@ -1,7 +1,6 @@
 // Decides which of the recent failures are problems.
 
 import { nearestName } from '../../../metadata/config/nearest-name.js'
-import { ABANDONED_HANDSHAKE } from '../../../network/handshakes.js'
 import { ApiKey, apiName } from '../../../protocol/api-keys.js'
 import { errorReferences } from '../../../protocol/reference/errors.js'
 import { counted } from '../../../util/format.js'
@@ -139,7 +138,7 @@ function isConclusive(rule: RuleName, failure: Failure, evidence: Evidence): boo
     case 'unacknowledged-write':
       return hasReacted
     case 'tls-handshake-failed':
-      return failure.detail !== ABANDONED_HANDSHAKE || isRetried(failure)
+      return failure.refusal !== 'tls-handshake-abandoned' || isRetried(failure)
     case 'no-coordinator':
       return lastMs - sinceMs >= PERSISTENT_MS
   }

@@ -75,11 +75,12 @@ t.test('combinations are checked after the merge', async (t) => {
 })
 
 t.test('every entry point has the same limit on brokers', async (t) => {
-  for (const check of [
+  const checks: ((brokers: number) => Promise<unknown>)[] = [
     (brokers: number) => resolve(t, `brokers: ${brokers}`),
     (brokers: number) => resolve(t, '', `--brokers ${brokers}`),
     async (brokers: number) => checkClusterOptions({ brokers }),
-  ]) {
+  ]
+  for (const check of checks) {
     await t.resolves(check(100))
     await t.rejects(check(101), { message: /1 (to|and) 100/ })
   }

@@ -1,11 +1,11 @@
 // Finds the names by which a schema refers to other files. An invalid schema has none: the registry
 // reports its error.
-import type { SchemaType } from '../../schema-registry/model.js'
+import type { SchemaType } from './model.js'
 
 const AVRO_UNNAMED = /^(null|boolean|int|long|float|double|bytes|string|array|map)$/
 const AVRO_NAMED = /^(record|error|enum|fixed)$/
 
-/** Returns Protobuf import paths, relative `$ref` URIs, or the full names of undefined Avro types. */
+/** Returns Protobuf import paths, `$ref` URIs, or the full names of undefined Avro types. */
 export async function importsOf(type: SchemaType, text: string): Promise<readonly string[]> {
   if (type === 'PROTOBUF') return protobufImports(text)
   if (type === 'JSON') return [...new Set(jsonReferences(jsonOf(text)))]
@@ -31,8 +31,8 @@ const isObject = (node: unknown): node is Readonly<Record<string, unknown>> =>
   typeof node === 'object' && node !== null
 
 async function protobufImports(text: string): Promise<readonly string[]> {
-  const { protobuf } = await import('../../schema-registry/protobuf/index.js')
-  const { builtIn } = await import('../../schema-registry/protobuf/built-in.js')
+  const { protobuf } = await import('./protobuf/index.js')
+  const { builtIn } = await import('./protobuf/built-in.js')
   try {
     return protobuf.imports(text).filter((name) => builtIn(name) === undefined)
   } catch (error) {
@@ -44,8 +44,7 @@ async function protobufImports(text: string): Promise<readonly string[]> {
 function jsonReferences(node: unknown): string[] {
   if (!isObject(node)) return []
   const uri = typeof node.$ref === 'string' ? node.$ref.split('#', 1)[0]! : ''
-  const isRelative = uri !== '' && !/^(\/|[a-z][a-z\d+.-]*:)/i.test(uri)
-  return [...(isRelative ? [uri] : []), ...Object.values(node).flatMap(jsonReferences)]
+  return [...(uri === '' ? [] : [uri]), ...Object.values(node).flatMap(jsonReferences)]
 }
 
 interface AvroNames {
