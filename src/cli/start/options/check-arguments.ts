@@ -10,7 +10,7 @@ type Option = keyof StartArguments
 const NAMES: Readonly<Partial<Record<Option, string>>> = {
   directory: '--data-dir',
   separateProcesses: '--processes',
-  configFile: '--config FILE',
+  configFile: '--config',
   tlsHosts: '--tls-host',
   users: '--user',
   usersFile: '--users',
@@ -79,7 +79,9 @@ export function checkArguments(args: StartArguments): void {
   for (const [option, excluded] of EXCLUSIONS) {
     const other = excluded.find((each) => isSet(args, each))
     if (!isSet(args, option) || other === undefined) continue
-    throw new UsageError(`${nameOf(option)} cannot be used with ${nameOf(other)}`)
+    // The user may have passed the file without its flag.
+    const file = other === 'configFile' ? ` ${args.configFile}` : ''
+    throw new UsageError(`${nameOf(option)} cannot be used with ${nameOf(other)}${file}`)
   }
   const conflict = findConflict(args, nameOf)
   if (conflict !== undefined) throw new UsageError(conflict)
