@@ -3,7 +3,8 @@ import { join } from 'node:path'
 import { Ajv } from 'ajv'
 import t, { type Test } from 'tap'
 import { parse } from 'yaml'
-import { silentLogger } from '../../../src/env/logger.js'
+import { profileIn } from '../../../src/harness/options/profiles.js'
+import { forTests } from '../../../src/harness/project/project.js'
 import { loadProject } from '../../../src/harness/project/project-file.js'
 import { PROJECT_SCHEMA } from '../../../src/harness/project/project-schema.js'
 import { startBroker, startCluster } from '../../../src/index.js'
@@ -67,6 +68,13 @@ t.test('a mistake is reported with its file, its line and the nearest key', asyn
     ['tls:\n  host: a', 'tls.host: unknown key; did you mean hosts?'],
     ['users:\n  a: 123', 'users.a must be a string'],
     ['acls:\n  - { user: a }', 'acls[0]: '],
+    ['users: {}', 'users must have at least one user'],
+    ["users:\n  a: ''", 'users.a must have a name without a colon, and a password'],
+    ["directory: ''", 'directory must not be empty'],
+    ['controlToken: a', 'controlToken requires controlPort'],
+    ['controlPort: 0\ncontrolToken: a b', 'controlToken must be a string of 1 to 1024'],
+    ['zzzzzzzz: 1', 'zzzzzzzz: unknown key; valid keys: profile'],
+    ['seed:\n  topics:\n    a: { nullMarker: null }', 'seed.topics.a.nullMarker must be'],
     ['asVersion: 9.9', 'asVersion: '],
     [
       'config:\n  num.partition: 1',
@@ -179,8 +187,39 @@ async function warningsOf(
   start: typeof startBroker | typeof startCluster,
   options: object,
 ): Promise<string[]> {
-  const warnings: string[] = []
-  const logger = { ...silentLogger, warn: (_: object, text: string) => void warnings.push(text) }
+  const { logger, warnings } = warningLog()
   await (await start({ ...options, logger })).close()
   return warnings
 }
+
+t.test('a project may use plugin settings, old configs and subjects of its clients', async (t) => {
+  const text = `
+    asVersion: 3.7
+    directory: .
+    consolePort: false
+    config: { com.example.plugin: x }
+    seed: { topics: { a: { valueSchema: external, configs: { message.downconversion.enable: true } } } }`
+  const project = await loadProject(projectWith(t, text))
+  t.equal(join(project.options.directory!), join(project.path, '..'))
+  t.equal(forTests(project).options.consolePort, false)
+})
+
+t.test('a schema is checked together with its imports', async (t) => {
+  const load = (type: string) =>
+    loadProject(
+      projectWith(t, 'seed: { schemas: { a: { versions: [{ schema: a.proto }] } } }', {
+        'a.proto': `import "b.proto"; message A { optional ${type} b = 1; }`,
+        'b.proto': 'import "c.proto"; message B { optional C c = 1; }',
+        'c.proto': 'message C {}',
+      }),
+    )
+  await t.resolves(load('B'))
+  await t.rejects(load('Missing'), /a.proto: invalid schema/)
+})
+
+t.test('a wrong way to name a project or a profile is explained', async (t) => {
+  await t.rejects(startBroker({ project: '' }), /project must be the path of a file/)
+  await t.rejects(startBroker({ config: 'samsa.config.yaml' as never }), /use the option project/)
+  await t.rejects(loadProject(projectWith(t, '- a')), /expected keys with values/)
+  t.throws(() => profileIn({ SAMSA_PROFILE: 'quick' }), /SAMSA_PROFILE=quick: expected one of/)
+})

@@ -1,4 +1,4 @@
-import { Kafka, logLevel } from 'kafkajs'
+import kafkajs, { Kafka, logLevel } from 'kafkajs'
 import t from 'tap'
 import { Admin } from '../../../../src/admin/admin.js'
 import { fetchMetadata } from '../../../../src/client/metadata.js'
@@ -156,4 +156,59 @@ t.test('reconstructs consumer protocol rebalances from heartbeats', async (t) =>
     labels.join('\n'),
   )
   t.match(left!.members[0], { name: 'a', after: { length: 4 } })
+})
+
+t.test('names a rejoin, a changed subscription and a departure as causes', async (t) => {
+  const { address, rebalances } = await start(t)
+  const client = WireClient.to(address)
+  t.teardown(() => client.close())
+  const send = async (apiKey: ApiKey, version: number, clientId: string, body: object) => {
+    const response = await client.send(
+      apiKey,
+      version,
+      { groupId: 'billing', ...body },
+      { clientId },
+    )
+    if (response.kind !== 'response') throw new Error(response.kind)
+    return response.body as { errorCode: number; memberId: string; generationId: number }
+  }
+  const join = async (clientId: string, memberId: string, topic: string) => {
+    const metadata = kafkajs.AssignerProtocol.MemberMetadata.encode({
+      version: 0,
+      topics: [topic],
+      userData: Buffer.alloc(0),
+    })
+    const protocols = [{ name: 'range', metadata }]
+    const request = {
+      memberId,
+      sessionTimeoutMs: 30_000,
+      rebalanceTimeoutMs: 30_000,
+      protocolType: 'consumer',
+      protocols,
+    }
+    const joined = await until(async () => {
+      const response = await send(ApiKey.JoinGroup, 3, clientId, request)
+      return response.errorCode === 0 ? response : undefined
+    })
+    await send(ApiKey.SyncGroup, 2, clientId, {
+      memberId: joined.memberId,
+      generationId: joined.generationId,
+      assignments: [],
+    })
+    return joined.memberId
+  }
+  await client.send(ApiKey.FindCoordinator, 4, { keyType: 0, coordinatorKeys: ['billing'] })
+  const memberId = await join('a', '', 'orders')
+  await join('a', memberId, 'orders')
+  await join('a', memberId, 'returns')
+  await send(ApiKey.LeaveGroup, 5, 'a', { members: [{ memberId, reason: 'closing' }] })
+  t.strictSame(
+    rebalances().flatMap(({ causes }) => causes),
+    [
+      'a left: “closing”.',
+      'a changed its subscription to returns.',
+      'a rejoined first, and its request gives no reason.',
+      'a joined.',
+    ],
+  )
 })
