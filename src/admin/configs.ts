@@ -1,5 +1,6 @@
+import type { Brokers } from '../client/brokers.js'
 import type { RequestClient } from '../client/node-client.js'
-import type { ConfigResourceType } from '../metadata/config/resource.js'
+import { ConfigResourceType } from '../metadata/config/resource.js'
 import { ErrorCode, errorName, KafkaError } from '../protocol/errors.js'
 import {
   DescribeConfigsRequest,
@@ -64,6 +65,22 @@ export async function describeConfigs(
   if (errorCode === ErrorCode.NONE) return configs
   const reason = errorMessage || errorName(errorCode)
   throw new KafkaError(errorCode as ErrorCode, `${resourceName}: ${reason}`)
+}
+
+/** Returns a topic's configs, or undefined without the DescribeConfigs permission. @throws KafkaError */
+export async function visibleTopicConfigs(
+  brokers: Brokers,
+  topic: string,
+): Promise<readonly ConfigEntry[] | undefined> {
+  const describe = () => describeConfigs(brokers.client, ConfigResourceType.TOPIC, topic)
+  try {
+    return await (brokers.withFailover?.(describe) ?? describe())
+  } catch (error) {
+    const isDenied =
+      error instanceof KafkaError && error.code === ErrorCode.TOPIC_AUTHORIZATION_FAILED
+    if (isDenied) return undefined
+    throw error
+  }
 }
 
 /**

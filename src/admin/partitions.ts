@@ -4,6 +4,7 @@ import {
   LATEST,
   type OffsetQuery,
   type Offsets,
+  offsetIn,
   queryLeaders,
   READ_COMMITTED,
   timestampQuery,
@@ -14,7 +15,6 @@ import {
   OffsetForLeaderEpochResponse,
 } from '../protocol/schema/offset-for-leader-epoch.js'
 import { groupByTopic } from '../protocol/topic-partition.js'
-import { offsetIn } from './position.js'
 import type { PartitionView } from './views.js'
 
 const OFFSET_FOR_LEADER_EPOCH_VERSION = 4
@@ -44,7 +44,8 @@ export function partitionViews(
       topics.map(({ name, partitions }) => {
         const views = partitions.map((partition) => {
           const { partitionIndex, leaderId, leaderEpoch, replicaNodes, isrNodes } = partition
-          const at = (offsets: Offsets) => offsetIn(offsets, name!, partitionIndex)
+          const at = (offsets: Offsets) =>
+            leaderId === NO_LEADER ? 0 : offsetIn(offsets, name!, partitionIndex)
           return {
             partition: partitionIndex,
             leader: leaderId,

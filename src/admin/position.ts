@@ -7,7 +7,6 @@ import {
   timestampQuery,
 } from '../client/list-offsets.js'
 import { partitionsIn } from '../client/metadata.js'
-import { partitionName } from '../protocol/topic-partition.js'
 
 /** A position in each partition: an offset, or the first record at or after a timestamp. */
 export type Position =
@@ -51,9 +50,6 @@ export function offsetsOf(
     return resolvePosition(position, (time) => queryLeaders(brokers, all, timestampQuery(time)))
   })
 }
-
-export const offsetIn = (offsets: Offsets, topic: string, partition: number): number =>
-  offsets.get(partitionName({ topic, partition })) ?? 0
 
 /** Returns the warning that a requested offset was clamped to a partition's range. */
 export const clampWarning = (partition: string, requested: number, offset: number): string =>

@@ -60,7 +60,7 @@ export async function runToExit(invocation: ClientInvocation, host: CommandHost)
 }
 
 /**
- * Parses and runs any command except `start`, `tool` and `completion`, without using stdout.
+ * Parses and runs any command except `start`, `tool` and `completion`, without using stdout or signals.
  *
  * @param print receives the lines that the command prints while it runs
  * @see runClientCommand
@@ -78,7 +78,15 @@ export async function runCommand(
   const write: CommandHost['write'] = async (data) => {
     for (const line of Buffer.from(data).toString().split('\n').slice(0, -1)) print(line)
   }
-  const captured = { environment, isTerminal: false, print, write, notify: () => {} }
+  const ignore = (): void => {}
+  const captured = {
+    environment,
+    isTerminal: false,
+    print,
+    write,
+    notify: ignore,
+    onStopSignal: ignore,
+  }
   return runClientCommand(invocation, { ...processHost(), ...captured, ...overrides })
 }
 

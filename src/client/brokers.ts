@@ -1,6 +1,21 @@
 import type { RequestClient } from './node-client.js'
+import type { ErrorTest } from './retry.js'
 
 export type CoordinatorKind = 'group' | 'transaction'
+
+/** Options for requests over sockets. Brokers in this process need neither connections nor retries. */
+export interface RouteOptions {
+  /** Selects a separate connection, because a broker responds to the requests of one connection in order. */
+  readonly channel?: 'fetch' | 'heartbeat' | 'join'
+  /** Replaces the request timeout, in ms. */
+  readonly timeoutMs?: number
+  /** Selects the errors of a response after which the request is repeated (default: those of a failover). */
+  readonly isRetriable?: ErrorTest
+  /** Ends the retries if the topic no longer has this id. */
+  readonly topicId?: string | undefined
+}
+
+export type Coordinators = Pick<Brokers, 'coordinator'>
 
 /**
  * Routes requests to the brokers of a cluster. `ClusterClient` finds them with Metadata and
@@ -13,9 +28,11 @@ export interface Brokers {
   readonly clients: readonly RequestClient[]
   /** Set if `clients` omits the brokers in other processes, which `leader` still reaches. */
   readonly isLocalOnly?: boolean
-  leader(topic: string, partition: number): RequestClient
+  leader(topic: string, partition: number, options?: RouteOptions): RequestClient
   /** @param key a group id or transactional id */
   coordinator(kind: CoordinatorKind, key: string): RequestClient
+  /** Repeats an operation while the cluster fails over. It is absent for brokers in this process. */
+  withFailover?<T>(attempt: () => Promise<T>): Promise<T>
   /** Resolves when the coordinators have loaded all groups. */
   waitForGroupsLoaded(): Promise<void>
   /** Resolves when every broker has applied the metadata committed so far. */

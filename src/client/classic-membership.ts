@@ -3,7 +3,7 @@ import { HeartbeatRequest, HeartbeatResponse } from '../protocol/schema/heartbea
 import { JoinGroupRequest, JoinGroupResponse } from '../protocol/schema/join-group.js'
 import { LeaveGroupRequest, LeaveGroupResponse } from '../protocol/schema/leave-group.js'
 import { SyncGroupRequest, SyncGroupResponse } from '../protocol/schema/sync-group.js'
-import type { Brokers } from './brokers.js'
+import type { Coordinators } from './brokers.js'
 import { commitOffsets, type OffsetCommit } from './group-offsets.js'
 
 const JOIN_VERSION = 9
@@ -33,9 +33,13 @@ export class ClassicMembership {
   /** @param blocking connections for JoinGroup and SyncGroup, which would delay other requests */
   constructor(
     private readonly settings: MembershipSettings,
-    private readonly brokers: Brokers,
-    private readonly blocking: Pick<Brokers, 'coordinator'> = brokers,
+    private readonly brokers: Coordinators,
+    private readonly blocking: Coordinators = brokers,
   ) {}
+
+  get isMember(): boolean {
+    return this.#memberId !== ''
+  }
 
   get generationId(): number {
     return this.#generationId

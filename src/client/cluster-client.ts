@@ -2,20 +2,21 @@ import { addressText } from '../env/net/address-text.js'
 import { type Network, type NetworkAddress, NetworkError } from '../env/net/network.js'
 import type { Random } from '../env/random.js'
 import type { Clock } from '../env/time/clock.js'
-import { ErrorCode, errorName, KafkaError, requireNone } from '../protocol/errors.js'
+import { pause } from '../env/time/clock.js'
+import { ErrorCode, KafkaError, requireNone } from '../protocol/errors.js'
 import {
   FindCoordinatorRequest,
   FindCoordinatorResponse,
 } from '../protocol/schema/find-coordinator.js'
 import { MetadataRequest, MetadataResponse } from '../protocol/schema/metadata.js'
 import type { ClientSecurity } from './authentication.js'
-import type { Brokers, CoordinatorKind } from './brokers.js'
+import type { Brokers, CoordinatorKind, RouteOptions } from './brokers.js'
 import { describeConnectionError } from './connection-errors.js'
-import { requireKnown, type TopicMetadata } from './metadata.js'
+import { noLeaderError, requireKnown, requireTopicId, type TopicMetadata } from './metadata.js'
 import type { NodeClient, RequestClient } from './node-client.js'
 import { NodeClients } from './node-clients.js'
-import { errorCodesIn } from './response-errors.js'
-import { type ErrorTest, retriable, retry } from './retry.js'
+import { errorCodesIn, namedError } from './response-errors.js'
+import { type ErrorTest, RETRY_TIMEOUT_MS, retriable, retry } from './retry.js'
 import { SocketTransport, type SocketTransportOptions } from './socket-transport.js'
 
 const METADATA_VERSION = 12
@@ -25,8 +26,6 @@ const KEY_TYPES = { group: 0, transaction: 1 } satisfies Record<CoordinatorKind,
 /** `request.timeout.ms` */
 const REQUEST_TIMEOUT_MS = 30_000
 const SETUP_TIMEOUT_MS = 5000
-/** Time allowed for a failover, or for a new topic to elect its leaders. */
-const RETRY_TIMEOUT_MS = 15_000
 const RETRY_BACKOFF_MS = 50
 const isRetriable = retriable()
 
@@ -91,11 +90,16 @@ export class ClusterClient implements Brokers {
    * Kafka's clients, a resent request may fail because the first attempt took effect.
    */
   readonly client: RequestClient = { send: (...request) => this.#sendToAny(...request) }
+  /** The pacing clock. */
+  readonly clock: Clock
   readonly #clients: NodeClients
-  readonly #clock: Clock
   readonly #brokers = new Map<number, BrokerAddress>()
   /** Cached node ids of partition leaders and coordinators. An error evicts the entry. */
   readonly #routes = new Map<string, number>()
+  /** The monotonic time until which a quota has muted each connection (KIP-219). */
+  readonly #throttledUntilMs = new WeakMap<SocketTransport, number>()
+  /** The connections whose last request has timed out. Other brokers are tried first. */
+  readonly #unresponsive = new WeakSet<SocketTransport>()
   /** Whether any broker has been reached at its advertised address. */
   #isAnyReached = false
 
@@ -104,7 +108,7 @@ export class ClusterClient implements Brokers {
     options: SocketTransportOptions,
   ) {
     this.#clients = new NodeClients(options)
-    this.#clock = options.clock
+    this.clock = options.clock
   }
 
   /**
@@ -122,7 +126,12 @@ export class ClusterClient implements Brokers {
         transportOptions,
       )
       try {
-        await brokers.topics([])
+        // A closed connection usually means wrong security settings, so it is retried only once.
+        await brokers.topics([]).catch((error) => {
+          if (error instanceof NetworkError && error.code === 'ECONNRESET')
+            return brokers.topics([])
+          throw error
+        })
         return brokers
       } catch (error) {
         brokers.close()
@@ -146,13 +155,14 @@ export class ClusterClient implements Brokers {
    * @throws KafkaError BROKER_NOT_AVAILABLE while the broker is down
    * @throws UnreachableError if no broker is reachable at its advertised address
    */
-  broker(nodeId: number): RequestClient {
+  broker(nodeId: number, { channel, timeoutMs }: RouteOptions = {}): RequestClient {
     return {
       send: async (...request) => {
         const broker = this.#brokers.get(nodeId)
         if (broker === undefined) throw unknownBrokerError(nodeId)
         try {
-          const response = await this.#to(broker).send(...request)
+          const transport = this.#clients.to(nodeId, broker, channel)
+          const response = await this.#send(transport, () => transport.send(...request, timeoutMs))
           this.#isAnyReached = true
           return response
         } catch (error) {
@@ -201,15 +211,15 @@ export class ClusterClient implements Brokers {
     }
   }
 
-  leader(topic: string, partition: number): RequestClient {
-    return this.#routed(partitionKey(topic, partition), async () => {
-      const { partitions } = await this.#requireLeaders(topic, partition)
+  leader(topic: string, partition: number, options: RouteOptions = {}): RequestClient {
+    return this.#routed(partitionKey(topic, partition), options, async () => {
+      const { partitions } = await this.requireLeaders(topic, partition, options.topicId)
       return partitions.find(({ partitionIndex }) => partitionIndex === partition)!.leaderId
     })
   }
 
-  coordinator(kind: CoordinatorKind, key: string): RequestClient {
-    return this.#routed(`${kind} ${key}`, async () => {
+  coordinator(kind: CoordinatorKind, key: string, options: RouteOptions = {}): RequestClient {
+    return this.#routed(`${kind} ${key}`, options, async () => {
       const { coordinators } = await this.#sendToAny(
         FindCoordinatorRequest,
         FindCoordinatorResponse,
@@ -227,16 +237,17 @@ export class ClusterClient implements Brokers {
     ...request: Parameters<typeof this.client.send<V, I, RV, RI>>
   ): Promise<RV> {
     const others = this.addresses.map((broker) => this.#to(broker))
+    const isSuspect = (node: SocketTransport) => node.isBackingOff || this.#unresponsive.has(node)
     const nodes = [this.first, ...others].sort(
-      (a, b) => Number(a.isBackingOff) - Number(b.isBackingOff),
+      (a, b) => Number(isSuspect(a)) - Number(isSuspect(b)),
     )
-    const deadlineMs = this.#clock.monotonicMs() + RETRY_TIMEOUT_MS
+    const deadlineMs = this.clock.monotonicMs() + RETRY_TIMEOUT_MS
     let failure: NetworkError | undefined
     for (const node of nodes) {
       // If one broker timed out, for example without a controller, the others will time out too.
-      if (this.#clock.monotonicMs() > deadlineMs) break
+      if (this.clock.monotonicMs() > deadlineMs) break
       try {
-        return await node.send(...request)
+        return await this.#send(node, () => node.send(...request))
       } catch (error) {
         if (!(error instanceof NetworkError)) throw error
         failure ??= error
@@ -245,6 +256,23 @@ export class ClusterClient implements Brokers {
     if (others.length === 0) throw failure
     const message = `all brokers are unreachable (${failure!.message})`
     throw new KafkaError(ErrorCode.BROKER_NOT_AVAILABLE, message, { cause: failure })
+  }
+
+  /** Waits out the connection's throttle time first, which would otherwise count toward the request timeout. */
+  async #send<T>(transport: SocketTransport, send: () => Promise<T>): Promise<T> {
+    const delayMs = (this.#throttledUntilMs.get(transport) ?? 0) - this.clock.monotonicMs()
+    if (delayMs > 0) await pause(this.clock, delayMs)
+    try {
+      const response = await send()
+      const { throttleTimeMs = 0 } = response as { readonly throttleTimeMs?: number }
+      this.#throttledUntilMs.set(transport, this.clock.monotonicMs() + throttleTimeMs)
+      this.#unresponsive.delete(transport)
+      return response
+    } catch (error) {
+      if (error instanceof NetworkError && error.code === 'ETIMEDOUT')
+        this.#unresponsive.add(transport)
+      throw error
+    }
   }
 
   /** Resolves immediately, because requests to a loading coordinator are retried. */
@@ -271,7 +299,8 @@ export class ClusterClient implements Brokers {
       topics,
       allowAutoTopicCreation: mayCreate,
     })
-    this.#brokers.clear()
+    // A response with only an error has no brokers.
+    if (response.brokers.length > 0) this.#brokers.clear()
     for (const broker of response.brokers) this.#brokers.set(broker.nodeId, broker)
     for (const { name, partitions } of response.topics) {
       for (const { partitionIndex, leaderId } of partitions) {
@@ -290,11 +319,13 @@ export class ClusterClient implements Brokers {
    * @throws KafkaError LEADER_NOT_AVAILABLE after the retry timeout, or UNKNOWN_TOPIC_OR_PARTITION
    */
   topicWithLeaders(name: string, partition?: number): Promise<TopicMetadata> {
-    return this.withRetries(() => this.#requireLeaders(name, partition))
+    return this.withFailover(() => this.requireLeaders(name, partition))
   }
 
-  async #requireLeaders(name: string, partition?: number): Promise<TopicMetadata> {
+  /** Like {@link topicWithLeaders}, without waiting. @throws TopicGoneError unless it has the given id */
+  async requireLeaders(name: string, partition?: number, topicId?: string): Promise<TopicMetadata> {
     const [topic] = await this.topics([name])
+    if (topicId !== undefined) requireTopicId(topic!, topicId)
     requireKnown(topic!)
     const wanted = topic!.partitions.filter(
       ({ partitionIndex }) => partition === undefined || partitionIndex === partition,
@@ -302,8 +333,7 @@ export class ClusterClient implements Brokers {
     if (partition !== undefined && wanted.length === 0) throw unknownPartitionError(name, partition)
     const leaderless = wanted.find(({ leaderId }) => leaderId < 0)
     if (leaderless === undefined) return topic!
-    const message = `${partitionKey(name, leaderless.partitionIndex)} currently has no leader`
-    throw new KafkaError(ErrorCode.LEADER_NOT_AVAILABLE, message)
+    throw noLeaderError(name, leaderless.partitionIndex)
   }
 
   /** Retries an operation that fails during a failover or while metadata propagates. */
@@ -312,8 +342,25 @@ export class ClusterClient implements Brokers {
     shouldRetry: ErrorTest = isRetriable,
     timeoutMs = RETRY_TIMEOUT_MS,
   ): Promise<T> {
-    const policy = { clock: this.#clock, timeoutMs: timeoutMs, backoffMs: RETRY_BACKOFF_MS }
+    const policy = { clock: this.clock, timeoutMs: timeoutMs, backoffMs: RETRY_BACKOFF_MS }
     return retry(attempt, shouldRetry, policy)
+  }
+
+  /**
+   * Like {@link withRetries}, but the timeout starts at the first failure, which an unresponsive broker can
+   * delay by a whole request timeout. Use it only for operations without retries of their own.
+   */
+  async withFailover<T>(
+    attempt: () => Promise<T>,
+    shouldRetry: ErrorTest = isRetriable,
+  ): Promise<T> {
+    try {
+      return await attempt()
+    } catch (error) {
+      if (!shouldRetry(error)) throw error
+      await pause(this.clock, RETRY_BACKOFF_MS)
+      return this.withRetries(attempt, shouldRetry)
+    }
   }
 
   close(): void {
@@ -326,23 +373,27 @@ export class ClusterClient implements Brokers {
   }
 
   /** Sends to the cached leader or coordinator, and looks it up again after a retriable error. */
-  #routed(routeKey: string, find: () => Promise<number>): RequestClient {
+  #routed(routeKey: string, options: RouteOptions, find: () => Promise<number>): RequestClient {
     return {
-      send: (...request) =>
-        this.withRetries(async () => {
+      send: (...request) => {
+        let responseError: KafkaError | undefined
+        const attempt = async () => {
           const nodeId = this.#routes.get(routeKey) ?? (await find())
           this.#routes.set(routeKey, nodeId)
           try {
-            const response = await this.broker(nodeId).send(...request)
-            const errors = errorCodesIn(response).map((code) => failure(code, routeKey))
-            const retriableError = errors.find(isRetriable)
-            if (retriableError !== undefined) throw retriableError
+            const response = await this.broker(nodeId, options).send(...request)
+            const errors = errorCodesIn(response).map((code) => namedError(routeKey, code))
+            responseError = errors.find(options.isRetriable ?? isRetriable)
+            if (responseError !== undefined) throw responseError
             return response
           } catch (error) {
             this.#routes.delete(routeKey)
             throw error
           }
-        }),
+        }
+        // A partition that the metadata lacks is not retried, unlike one that only its leader lacks.
+        return this.withFailover(attempt, (error) => error === responseError || isRetriable(error))
+      },
     }
   }
 
@@ -372,6 +423,3 @@ const unknownBrokerError = (nodeId: number): KafkaError =>
   new KafkaError(ErrorCode.BROKER_NOT_AVAILABLE, `there is no broker ${nodeId}`)
 
 const partitionKey = (topic: string, partition: number): string => `${topic}-${partition}`
-
-const failure = (code: ErrorCode, routeKey: string): KafkaError =>
-  new KafkaError(code, `${routeKey}: ${errorName(code)}`)

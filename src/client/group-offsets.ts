@@ -1,11 +1,13 @@
+import { ZERO_UUID } from '../protocol/codec/field.js'
 import { requireNone } from '../protocol/errors.js'
 import { OffsetCommitRequest, OffsetCommitResponse } from '../protocol/schema/offset-commit.js'
 import { OffsetFetchRequest, OffsetFetchResponse } from '../protocol/schema/offset-fetch.js'
 import { groupByTopic, type TopicPartition } from '../protocol/topic-partition.js'
-import type { Brokers } from './brokers.js'
+import type { Coordinators } from './brokers.js'
 
 /** The last version of both requests that identifies topics by name. */
 const VERSION = 9
+const COMMIT_VERSION_WITH_IDS = 10
 
 export interface PartitionOffset extends TopicPartition {
   readonly offset: number
@@ -14,6 +16,8 @@ export interface PartitionOffset extends TopicPartition {
 }
 
 export interface OffsetCommit extends TopicPartition {
+  /** Since Kafka 4.2, this keeps the offset from being committed for a recreated topic. */
+  readonly topicId?: string | undefined
   readonly offset: number | bigint
   readonly leaderEpoch?: number | null
   readonly metadata?: string | null
@@ -35,7 +39,7 @@ interface Committer {
  * @throws KafkaError
  */
 export async function fetchOffsets(
-  brokers: Brokers,
+  brokers: Coordinators,
   groupId: string,
   assigned?: readonly TopicPartition[],
 ): Promise<PartitionOffset[]> {
@@ -66,7 +70,7 @@ export async function fetchOffsets(
 
 /** @param check receives the result for each partition; by default, it throws KafkaError for an error */
 export async function commitOffsets(
-  brokers: Brokers,
+  brokers: Coordinators,
   { groupId, memberId = '', generationId = -1, groupInstanceId = null }: Committer,
   offsets: readonly OffsetCommit[],
   check: (errorCode: number, partition: string) => void = (errorCode) => requireNone(errorCode),
@@ -74,6 +78,7 @@ export async function commitOffsets(
   if (offsets.length === 0) return
   const topics = groupByTopic(offsets).map(([name, own]) => ({
     name,
+    topicId: own[0]!.topicId ?? ZERO_UUID,
     partitions: own.map(({ partition, offset, leaderEpoch, metadata }) => ({
       partitionIndex: partition,
       committedOffset: BigInt(offset),
@@ -88,9 +93,15 @@ export async function commitOffsets(
     generationIdOrMemberEpoch: generationId,
     topics,
   }
+  const hasIds = topics.every(({ topicId }) => topicId !== ZERO_UUID)
   const response = await brokers
     .coordinator('group', groupId)
-    .send(OffsetCommitRequest, OffsetCommitResponse, VERSION, request)
+    .send(
+      OffsetCommitRequest,
+      OffsetCommitResponse,
+      hasIds ? COMMIT_VERSION_WITH_IDS : VERSION,
+      request,
+    )
   for (const { name, partitions } of response.topics) {
     for (const each of partitions) check(each.errorCode, `${name}-${each.partitionIndex}`)
   }

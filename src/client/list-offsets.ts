@@ -1,15 +1,16 @@
-import { ErrorCode, errorName, KafkaError } from '../protocol/errors.js'
+import { ErrorCode } from '../protocol/errors.js'
 import { ListOffsetsRequest, ListOffsetsResponse } from '../protocol/schema/list-offsets.js'
 import { groupByTopic, partitionName, type TopicPartition } from '../protocol/topic-partition.js'
 import { groupBy } from '../util/group-by.js'
 import type { ClusterClient } from './cluster-client.js'
-import { type LedPartition, partitionsIn } from './metadata.js'
+import { type LedPartition, noLeaderError, partitionsIn } from './metadata.js'
 import type { RequestClient } from './node-client.js'
+import { namedError } from './response-errors.js'
 
 const LIST_OFFSETS_VERSION = 11
 const CONSUMER = -1
 const TIMEOUT_MS = 30_000
-const READ_UNCOMMITTED = 0
+export const READ_UNCOMMITTED = 0
 export const READ_COMMITTED = 1
 /** Special ListOffsets timestamps. */
 export const LATEST = -1n
@@ -61,13 +62,21 @@ export async function queryLeaders(
 ): Promise<Offsets> {
   const leaders = [...groupBy(partitions, ({ leader }) => leader)].filter(([id]) => id >= 0)
   const results = await Promise.all(leaders.map(([id, own]) => query(brokers.broker(id), own)))
-  return new Map(
-    results.flat().map(({ errorCode, offset, ...partition }) => {
-      const name = partitionName(partition)
-      if (errorCode === ErrorCode.NONE) return [name, offset]
-      throw new KafkaError(errorCode as ErrorCode, `${name}: ${errorName(errorCode)}`)
-    }),
-  )
+  return offsetsByName(results.flat())
+}
+
+/** @throws KafkaError for the first result with an error code */
+export function offsetsByName(results: readonly OffsetResult[]): Offsets {
+  const failed = results.find(({ errorCode }) => errorCode !== ErrorCode.NONE)
+  if (failed !== undefined) throw namedError(partitionName(failed), failed.errorCode)
+  return new Map(results.map((each) => [partitionName(each), each.offset]))
+}
+
+/** @throws KafkaError if the partition's offset is unknown */
+export function offsetIn(offsets: Offsets, topic: string, partition: number): number {
+  const offset = offsets.get(partitionName({ topic, partition }))
+  if (offset === undefined) throw noLeaderError(topic, partition)
+  return offset
 }
 
 /**

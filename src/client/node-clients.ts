@@ -18,7 +18,11 @@ export class NodeClients {
   constructor(private readonly options: SocketTransportOptions) {}
 
   /** @param channel requests on different channels do not block each other */
-  to(nodeId: number, { host, port }: NetworkAddress, channel = 0): SocketTransport {
+  to(
+    nodeId: number,
+    { host, port }: NetworkAddress,
+    channel: number | string = 0,
+  ): SocketTransport {
     const key = `${nodeId}/${channel}`
     const entry = this.#entries.get(key)
     if (entry?.host === host && entry.port === port) return entry.client

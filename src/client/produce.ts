@@ -1,10 +1,20 @@
+import { ErrorCode } from '../protocol/errors.js'
 import { ProduceRequest, ProduceResponse } from '../protocol/schema/produce.js'
+import type { RouteOptions } from './brokers.js'
 import type { RequestClient } from './node-client.js'
+import { isRetriablePartitionError, retriable } from './retry.js'
 
 /** `acks=all` on the wire. */
 export const ALL = -1
 /** The last version that identifies topics by name. */
 export const PRODUCE_VERSION = 12
+
+const isDamagedInTransit = retriable(ErrorCode.CORRUPT_MESSAGE)
+
+/** The route for batches with sequence numbers, which a broker appends at most once. */
+export const IDEMPOTENT_ROUTE: RouteOptions = {
+  isRetriable: (error) => isRetriablePartitionError(error) || isDamagedInTransit(error),
+}
 
 export interface ProduceOptions {
   readonly topic: string

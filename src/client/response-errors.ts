@@ -1,7 +1,11 @@
-import { ErrorCode, type ErrorName, errorName } from '../protocol/errors.js'
+import { ErrorCode, type ErrorName, errorName, KafkaError } from '../protocol/errors.js'
 
 /** Matches `errorCode`, `partitionErrorCode`, `topicConfigErrorCode` and similar fields. */
 const ERROR_FIELD = /[eE]rrorCode$/
+
+/** Creates an error such as `orders-0: NOT_LEADER_OR_FOLLOWER`. */
+export const namedError = (subject: string, errorCode: number): KafkaError =>
+  new KafkaError(errorCode as ErrorCode, `${subject}: ${errorName(errorCode)}`)
 
 /** Returns the distinct errors at any depth of a response. */
 export function errorsIn(response: unknown): ErrorName[] {

@@ -15,6 +15,9 @@ const RETRIABLE_ERRORS: readonly ErrorCode[] = [
   ErrorCode.NOT_COORDINATOR,
 ]
 
+/** Time in ms allowed for a failover, or for a new topic to elect its leaders. */
+export const RETRY_TIMEOUT_MS = 15_000
+
 export type ErrorTest = (error: unknown) => boolean
 
 /** Creates a predicate that matches the standard retriable errors and the additional ones. */
@@ -25,6 +28,20 @@ export const retriable =
 
 /** Also matches while the previous transaction is still being committed or aborted. */
 export const isRetriableTransactionError = retriable(ErrorCode.CONCURRENT_TRANSACTIONS)
+
+/** Matches the errors of a partition after which the Java clients repeat a read or an idempotent write. */
+export const isRetriablePartitionError = retriable(
+  // The leader may learn of a new partition later than other brokers.
+  ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+  ErrorCode.UNKNOWN_TOPIC_ID,
+  ErrorCode.INCONSISTENT_TOPIC_ID,
+  ErrorCode.KAFKA_STORAGE_ERROR,
+  ErrorCode.REPLICA_NOT_AVAILABLE,
+  ErrorCode.REQUEST_TIMED_OUT,
+  ErrorCode.NETWORK_EXCEPTION,
+  ErrorCode.NOT_ENOUGH_REPLICAS,
+  ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
+)
 
 export interface RetryPolicy {
   /** The pacing clock. */

@@ -1,27 +1,35 @@
 import { Admin } from '../admin/admin.js'
 import { configTexts } from '../admin/config-texts.js'
-import { byName, ConfigSource, describeConfigs } from '../admin/configs.js'
+import { byName, ConfigSource, visibleTopicConfigs } from '../admin/configs.js'
 import { requireEmpty } from '../admin/groups.js'
 import type { OffsetsByTopic } from '../admin/offsets-by-topic.js'
 import { commitsOf } from '../admin/offsets-by-topic.js'
 import { partitionViews } from '../admin/partitions.js'
-import type { GroupDescription, RecordQuery } from '../admin/views.js'
+import type { GroupDescription } from '../admin/views.js'
 import { isInternalTopic } from '../broker/internal-topic.js'
 import { type ClusterClient, unknownPartitionError } from '../client/cluster-client.js'
 import { partitionsOf, requireKnown } from '../client/metadata.js'
-import { isRetriableTransactionError, retriable } from '../client/retry.js'
+import {
+  isRetriablePartitionError,
+  isRetriableTransactionError,
+  retriable,
+} from '../client/retry.js'
 import type { Clock } from '../env/time/clock.js'
 import { ConfigResourceType } from '../metadata/config/resource.js'
 import { describeGroup, groupIds } from '../observe/inspect/groups.js'
 import { InspectedGroup } from '../observe/inspect/inspected-group.js'
 import { shareProgress } from '../observe/inspect/share-groups.js'
-import { TopicRecords } from '../observe/inspect/topic-records.js'
 import { transactionViews } from '../observe/inspect/transactions.js'
 import { ErrorCode, KafkaError } from '../protocol/errors.js'
 import type { RecordSeed } from '../record-io/values/record-seed.js'
 import { IdempotentProducer } from '../record-io/write/idempotent-producer.js'
-import { type ProducedBatch, produceRecords } from '../record-io/write/produce-records.js'
-import { DEFAULT_MAX_RECORDS, partitionModel, recordModel, topicSummary } from './models.js'
+import {
+  type IndexedRecord,
+  type ProducedBatch,
+  produceRecords,
+  type TrackBatch,
+} from '../record-io/write/produce-records.js'
+import { partitionModel, topicSummary } from './models.js'
 import type { Operations, TopicToCreate } from './operations.js'
 
 /** Maximum time to wait for a topic to be auto-created. */
@@ -56,21 +64,22 @@ export class KafkaOperations implements Operations {
 
   async topic(name: string) {
     const partitions = (await partitionViews(this.brokers, [name])).get(name)!
-    const configs = await describeConfigs(this.brokers.client, ConfigResourceType.TOPIC, name)
-    const own = configs.filter(
+    const configs = await visibleTopicConfigs(this.brokers, name)
+    const own = (configs ?? []).filter(
       ({ configSource }) => configSource === ConfigSource.DYNAMIC_TOPIC_CONFIG,
     )
     return {
       name,
       configs: Object.fromEntries(own.map((each) => [each.name, each.value])),
       partitions: partitions.map(partitionModel),
+      ...(configs === undefined && { configsDenied: true }),
     }
   }
 
   async createTopic({ name, partitions, replicationFactor, configs }: TopicToCreate) {
     const topic = { name, partitions, replicationFactor, configs: configTexts(configs) }
     await this.#admin.createTopics([topic])
-    return this.brokers.withRetries(() => this.topic(name), BEING_CREATED)
+    return this.brokers.withRetries(() => this.topic(name), isRetriablePartitionError)
   }
 
   /** @param partitions the new partition count, which cannot be lower than the current one */
@@ -112,16 +121,6 @@ export class KafkaOperations implements Operations {
     }
   }
 
-  async records(name: string, query: RecordQuery) {
-    const partitions = async () => {
-      await this.brokers.topicWithLeaders(name, query.partition)
-      return (await partitionViews(this.brokers, [name])).get(name)!
-    }
-    const topic = new TopicRecords({ name, partitions }, () => this.brokers, this.clock)
-    const found = await topic.all({ ...query, max: query.max ?? DEFAULT_MAX_RECORDS })
-    return { records: found.map(recordModel) }
-  }
-
   /**
    * Returns a topic's partition count. Like any client's metadata request, this may auto-create the topic.
    * @param timeoutMs maximum time to wait for the topic to exist
@@ -130,10 +129,12 @@ export class KafkaOperations implements Operations {
     return this.brokers.withRetries(
       async () => {
         // An unavailable broker may take longer than topic creation, so it has its own retry timeout.
-        const request = () => this.brokers.topics([name], true)
-        const [topic] = await this.brokers.withRetries(request)
-        requireKnown(topic!)
-        return topic!.partitions.length
+        const request = async () => {
+          const [topic] = await this.brokers.topics([name], true)
+          requireKnown(topic!)
+          return topic!.partitions.length
+        }
+        return this.brokers.withFailover(request)
       },
       BEING_CREATED,
       timeoutMs,
@@ -149,11 +150,14 @@ export class KafkaOperations implements Operations {
   async produceBatches(
     name: string,
     records: readonly RecordSeed[],
+    track?: TrackBatch<IndexedRecord>,
   ): Promise<readonly ProducedBatch[]> {
     const topic = { name, partitions: await this.partitionCount(name, CREATION_TIMEOUT_MS) }
+    const misplaced = records.find(({ partition = 0 }) => partition >= topic.partitions)
+    if (misplaced !== undefined) throw unknownPartitionError(name, misplaced.partition!)
     const producer =
       this.#producer ??
-      (await this.brokers.withRetries(() => IdempotentProducer.create(this.#admin)))
+      (await this.brokers.withFailover(() => IdempotentProducer.create(this.#admin)))
     // After a failure the next sequence number is unknown, so the producer cannot be reused.
     this.#producer = undefined
     const batches = await produceRecords(
@@ -162,6 +166,7 @@ export class KafkaOperations implements Operations {
       records,
       () => this.clock.now(),
       (...batch) => producer.identify(...batch),
+      track,
     )
     this.#producer = producer
     return batches

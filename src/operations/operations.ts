@@ -1,4 +1,3 @@
-import type { RecordQuery } from '../admin/views.js'
 import type { Of } from '../http/schema.js'
 import type { RecordSeed } from '../record-io/values/record-seed.js'
 import type {
@@ -10,7 +9,6 @@ import type {
   NewOffsets,
   NewTopic,
   Produced,
-  Records,
   Topic,
   Topics,
   Transactions,
@@ -24,8 +22,6 @@ export interface Operations {
   topic(name: string): Promise<Of<typeof Topic>>
   createTopic(topic: TopicToCreate): Promise<Of<typeof Topic>>
   deleteTopic(name: string): Promise<Of<typeof Done>>
-  /** Returns records ordered by partition and offset. */
-  records(topic: string, query: RecordQuery): Promise<Of<typeof Records>>
   produce(topic: string, records: readonly RecordSeed[]): Promise<Of<typeof Produced>>
   groups(): Promise<Of<typeof Groups>>
   group(groupId: string): Promise<Of<typeof Group>>

@@ -1,4 +1,5 @@
 import type { Brokers } from '../client/brokers.js'
+import { type FetchedPartition, fetchPartition } from '../client/consumer/fetch.js'
 import { EARLIEST, timestampQuery } from '../client/list-offsets.js'
 import type { RequestClient } from '../client/node-client.js'
 import { ErrorCode, requireNone } from '../protocol/errors.js'
@@ -6,7 +7,6 @@ import {
   DescribeProducersRequest,
   DescribeProducersResponse,
 } from '../protocol/schema/describe-producers.js'
-import { FetchRequest, FetchResponse } from '../protocol/schema/fetch.js'
 import { MetadataRequest, MetadataResponse } from '../protocol/schema/metadata.js'
 import {
   OffsetForLeaderEpochRequest,
@@ -15,8 +15,7 @@ import {
 import { ProduceRequest, ProduceResponse } from '../protocol/schema/produce.js'
 
 const METADATA_VERSION = 12
-/** The first versions with topic ids, which distinguish a recreated topic. */
-const FETCH_VERSION = 13
+/** The first version with topic ids, which distinguish a recreated topic. */
 const PRODUCE_VERSION = 13
 const DESCRIBE_PRODUCERS_VERSION = 0
 const OFFSET_FOR_LEADER_EPOCH_VERSION = 4
@@ -32,8 +31,6 @@ export interface FoundTopic {
 }
 
 const METADATA = [MetadataRequest, MetadataResponse, METADATA_VERSION] as const
-
-export type FetchedRecords = FetchResponse['responses'][number]['partitions'][number]
 
 /**
  * A client for the single partition of the schemas topic. All methods reject with KafkaError. Methods
@@ -63,19 +60,9 @@ export class SchemasPartition {
   }
 
   /** Fetches committed records from an offset without waiting. */
-  async fetch(topicId: string, fetchOffset: number, maxBytes: number): Promise<FetchedRecords> {
-    const partitions = [{ partition: PARTITION, fetchOffset, partitionMaxBytes: maxBytes }]
-    const { responses } = await this.#leader.send(FetchRequest, FetchResponse, FETCH_VERSION, {
-      replicaId: CONSUMER,
-      maxWaitMs: 0,
-      minBytes: 0,
-      maxBytes,
-      topics: [{ topic: this.topic, topicId, partitions }],
-      forgottenTopicsData: [],
-    })
-    const response = responses[0]!.partitions[0]!
-    requireNone(response.errorCode)
-    return response
+  fetch(topicId: string, offset: number, maxBytes: number): Promise<FetchedPartition> {
+    const position = { topic: this.topic, topicId, partition: PARTITION, offset }
+    return fetchPartition(this.#leader, position, { isolation: 'read_uncommitted', maxBytes })
   }
 
   /**

@@ -1,4 +1,6 @@
 import type { RecordQuery } from '../../admin/views.js'
+import type { Of } from '../../http/schema.js'
+import type { Records } from '../../operations/models.js'
 import type { Operations, TopicToCreate } from '../../operations/operations.js'
 import type { RecordSeed } from '../../record-io/values/record-seed.js'
 import { type ControlClient, path } from './control-client.js'
@@ -25,7 +27,8 @@ export class ControlOperations implements Operations {
     return this.api.delete(path`/topics/${name}`)
   }
 
-  records(topic: string, query: RecordQuery): Result<'records'> {
+  /** Returns records ordered by partition and offset. */
+  records(topic: string, query: RecordQuery): Promise<Of<typeof Records>> {
     return this.api.get(path`/topics/${topic}/records`, { ...query })
   }
 

@@ -37,6 +37,9 @@ export function parsePosition(option: string, text: string): Position {
   throw new UsageError(`--${option} ${text}: expected ${expected}`)
 }
 
+/** Whether an offset could be a current Unix timestamp, in seconds or milliseconds. */
+export const resemblesTimestamp = (offset: number): boolean => /^1\d{9}(\d{3})?$/.test(`${offset}`)
+
 /** @param isMilliseconds whether a ten-digit number means milliseconds too, instead of seconds */
 function parseTime(text: string, isMilliseconds: boolean): number | undefined {
   if (/^\d{10}$/.test(text) && !isMilliseconds) return Number(text) * 1000

@@ -16,7 +16,6 @@ type Open = (brokers: LazyConnections) => Promise<unknown>
 
 /** The connections of one run of a tool. */
 export class ToolConnections {
-  readonly #opened: Promise<LazyConnections>[] = []
   #main: Promise<LazyConnections> | undefined
   #isClosed = false
 
@@ -31,9 +30,6 @@ export class ToolConnections {
     return (await this.#main).kafka()
   }
 
-  readonly separateKafka: ToolCall['separateKafka'] = async () =>
-    (await this.#open((brokers) => brokers.kafka())).kafka()
-
   readonly client: ToolCall['client'] = async () => {
     if (!this.call.options.has('bootstrap-controller')) return (await this.kafka()).brokers.client
     this.#main ??= this.#open((brokers) => brokers.controller())
@@ -42,15 +38,13 @@ export class ToolConnections {
 
   async close(): Promise<void> {
     this.#isClosed = true
-    for (const each of this.#opened) await (await each.catch(() => undefined))?.close()
+    await (await this.#main?.catch(() => undefined))?.close()
   }
 
   #open(open: Open, timeoutMs?: number): Promise<LazyConnections> {
     const { properties } = this.call
     const apiTimeoutMs = integerProperty(properties, 'default.api.timeout.ms', CONNECT_TIMEOUT_MS)
-    const opening = this.#connect(open, timeoutMs ?? apiTimeoutMs)
-    this.#opened.push(opening)
-    return opening
+    return this.#connect(open, timeoutMs ?? apiTimeoutMs)
   }
 
   /** Retries while the cluster is unreachable, because the tool may start before the broker. */

@@ -156,13 +156,13 @@ async function run(
   checkClientProperties(properties, clientKind, isServerFile ? () => {} : streams.warn)
   const call = { ...streams, options, properties }
   const connections = new ToolConnections(call, clientKind.clientId)
-  const { kafka, separateKafka, client } = connections
+  const { kafka, client } = connections
   let exitCode = 0
   const setExitCode = (code: number): void => {
     exitCode = code
   }
   try {
-    await tool.run({ ...call, setExitCode, kafka, separateKafka, client })
+    await tool.run({ ...call, setExitCode, kafka, client })
     return exitCode
   } finally {
     await connections.close()

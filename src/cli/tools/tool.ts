@@ -33,8 +33,6 @@ export interface ToolCall extends ToolProcess {
   readonly setExitCode: (exitCode: number) => void
   /** Connects to `--bootstrap-server`, retrying like Kafka's tools. @throws UnreachableError */
   readonly kafka: (timeoutMs?: number) => Promise<KafkaOperations>
-  /** Like `kafka`, but with connections of its own, for requests that block. */
-  readonly separateKafka: () => Promise<KafkaOperations>
   /** Connects to `--bootstrap-server` or `--bootstrap-controller`. @throws UnreachableError */
   readonly client: () => Promise<RequestClient>
 }

@@ -1,11 +1,14 @@
-import type { RequestClient } from '../../client/node-client.js'
+import type { Brokers } from '../../client/brokers.js'
+import {
+  damageError,
+  type FetchedBatch,
+  type OnDamage,
+} from '../../client/consumer/fetched-records.js'
+import { PartitionScan } from '../../client/consumer/partition-scan.js'
 import { monotonicMs } from '../../env/time/machine-time.js'
 import { SLICE_MS, yieldToEventLoop } from '../../env/time/scheduler.js'
-import { AbortedTransactions } from '../../observe/inspect/aborted-transactions.js'
-import { fetchPartition } from '../../observe/inspect/records.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import {
-  batchesOf,
   batchSize,
   ControlRecordType,
   controlRecordType,
@@ -13,8 +16,6 @@ import {
   isTransactional,
   type LogRecord,
   lastOffset,
-  MAGIC_V2,
-  magic,
   producerId,
   shownRecords,
 } from '../../protocol/records/index.js'
@@ -22,7 +23,6 @@ import { contentBytes, recordsOf } from '../../protocol/records/record.js'
 import { TooLargeError } from '../../protocol/records/record-error.js'
 import type { StoredRecord, TransactionState } from '../../record-io/display/message-row.js'
 
-const FIRST_FETCH_BYTES = 64 * 1024
 /** Limits the data decoded per event-loop iteration. */
 const MAX_FETCH_BYTES = 1024 * 1024
 /** Maximum bytes after the last stable offset that are scanned for transaction markers. */
@@ -50,13 +50,18 @@ export interface ReadPart {
   readonly bytes: number
 }
 
+const skipOldFormat: OnDamage = (damage) => {
+  if (damage.kind === 'old format') return 'skip'
+  throw damageError(damage)
+}
+
 /** Reads a partition as stored, including control records and uncommitted or aborted records. */
 export class PartitionReader {
   #markers: Promise<readonly Marker[]> | undefined
   #sliceEndMs = monotonicMs() + SLICE_MS
 
   constructor(
-    private readonly leader: RequestClient,
+    private readonly brokers: Brokers,
     private readonly topic: string,
     readonly partition: number,
     readonly bounds: PartitionBounds,
@@ -115,33 +120,24 @@ export class PartitionReader {
     }
   }
 
-  /** Yields each batch from `from` to `to`, its position in the buffer, and whether it was aborted. */
-  async *#batches(
-    from: number,
-    to: number,
-  ): AsyncGenerator<readonly [batch: Buffer, at: number, isAborted: boolean]> {
-    const { stable } = this.bounds
+  /** Yields each batch from `from` to `to`. Only `read_committed` reveals aborted transactions. */
+  async *#batches(from: number, to: number): AsyncGenerator<FetchedBatch> {
+    const { topic, partition } = this
     let offset = from
-    let maxBytes = FIRST_FETCH_BYTES
-    while (offset < to) {
-      const isolation = offset < stable ? 'read_committed' : 'read_uncommitted'
-      const { leader, topic, partition } = this
-      const response = await fetchPartition(leader, topic, partition, offset, maxBytes, isolation)
-      const { records, abortedTransactions } = response
-      const aborted = new AbortedTransactions(abortedTransactions ?? [])
-      let next = offset
-      for (const at of batchesOf(records ?? Buffer.alloc(0))) {
-        if (magic(records!, at) !== MAGIC_V2) continue
-        yield [records!, at, aborted.has(records!, at)]
-        next = lastOffset(records!, at) + 1
+    for (const isolation of ['read_committed', 'read_uncommitted'] as const) {
+      const end = isolation === 'read_committed' ? Math.min(to, this.bounds.stable) : to
+      const options = { isolation, maxFetchBytes: MAX_FETCH_BYTES, onDamage: skipOldFormat }
+      const scan = new PartitionScan(
+        this.brokers,
+        { topic, partition, from: offset, to: end },
+        options,
+      )
+      for await (const fetched of scan.responses()) {
+        yield* fetched.batches()
+        // An in-process broker responds without I/O, so yield to let it serve its other clients.
+        await this.#endSlice()
       }
-      if (next > offset) offset = next
-      // Compaction may have removed everything up to the last stable offset.
-      else if (offset < stable) offset = stable
-      else return
-      maxBytes = Math.min(maxBytes * 4, MAX_FETCH_BYTES)
-      // An in-process broker responds without I/O, so yield to let it serve its other clients.
-      await this.#endSlice()
+      offset = Math.max(scan.offset, end)
     }
   }
 

@@ -40,8 +40,7 @@ export async function readable(
     if (found === undefined) return []
     const { logStartOffset, lastStableOffset: stable, highWatermark: end } = found
     const start = Math.min(Math.max(logStartOffset, floor[partition] ?? 0), end)
-    const leader = brokers.leader(topic, partition)
-    return [new PartitionReader(leader, topic, partition, { start, stable, end })]
+    return [new PartitionReader(brokers, topic, partition, { start, stable, end })]
   })
   if (readers.length > 0) return { topic, readers }
   throw new KafkaError(

@@ -1,7 +1,7 @@
 import type { GroupDescription, GroupReport } from '../../admin/views.js'
 import type { DeliveryWatch } from '../../observe/delivery-watch.js'
+import { hasUnread } from '../../observe/inspect/lag.js'
 import { PartitionMap } from '../../observe/inspect/offsets.js'
-import { hasUnread } from '../../observe/inspect/records.js'
 import type { LocalBrokers } from '../../observe/local-broker.js'
 import { listed } from '../../util/format.js'
 import type { PartitionEnd, TestRecords } from '../snapshot/test-records.js'
@@ -60,8 +60,8 @@ export class SkippedRecords {
     { logStartOffset }: PartitionEnd,
   ): Promise<boolean> {
     if (range.from >= range.endOffset) return false
-    const leader = this.running().leader(range.topic, range.partition)
-    return hasUnread(leader, { ...range, logStartOffset })
+    const from = Math.max(range.from, logStartOffset)
+    return hasUnread(this.running(), { ...range, from, to: range.endOffset })
   }
 
   #seededRange(

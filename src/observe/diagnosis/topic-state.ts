@@ -1,8 +1,10 @@
 import type { Brokers } from '../../client/brokers.js'
+import type { Isolation } from '../../client/consumer/fetch.js'
+import { ignoreDamage } from '../../client/consumer/fetched-records.js'
+import { PartitionScan } from '../../client/consumer/partition-scan.js'
 import { fetchMetadata } from '../../client/metadata.js'
 import type { TopicPartition } from '../../protocol/topic-partition.js'
 import { type PartitionOffsets, partitionIndexes, partitionOffsets } from '../inspect/offsets.js'
-import { readRetainedRecords } from '../inspect/records.js'
 
 /** Maximum number of partitions whose offsets are queried. */
 const MAX_PARTITIONS = 5000
@@ -57,15 +59,9 @@ export class AbortedPartitions {
     const key = `${logStartOffset}/${endOffset}/${partition}/${topic}`
     const known = this.#known.get(key)
     if (known !== undefined) return known
-    const hasRecord = async (isolation: 'read_committed' | 'read_uncommitted') => {
-      let isFound = false
-      const range = { topic, partition, logStartOffset, endOffset, isolation }
-      await readRetainedRecords(brokers.leader(topic, partition), range, () => {
-        isFound = true
-        return false
-      })
-      return isFound
-    }
+    const range = { topic, partition, from: logStartOffset, to: endOffset }
+    const hasRecord = (isolation: Isolation): Promise<boolean> =>
+      new PartitionScan(brokers, range, { isolation, onDamage: ignoreDamage }).hasRecord()
     // Deletion and compaction can leave only transaction markers.
     const isAborted = !(await hasRecord('read_committed')) && (await hasRecord('read_uncommitted'))
     if (this.#known.size >= MAX_CACHED) this.#known.clear()
@@ -82,15 +78,9 @@ export async function countRecords(
   const size = partitions.reduce((sum, each) => sum + each.highWatermark - each.logStartOffset, 0)
   if (size > MAX_SCANNED_OFFSETS) return undefined
   let count = 0
-  for (const { topic, partition, logStartOffset, highWatermark: endOffset } of partitions) {
-    const range = {
-      topic,
-      partition,
-      logStartOffset,
-      endOffset,
-      isolation: 'read_uncommitted',
-    } as const
-    await readRetainedRecords(brokers.leader(topic, partition), range, () => {
+  const options = { isolation: 'read_uncommitted', onDamage: ignoreDamage } as const
+  for (const { topic, partition, logStartOffset: from, highWatermark: to } of partitions) {
+    await new PartitionScan(brokers, { topic, partition, from, to }, options).read(() => {
       count++
       return true
     })

@@ -1,11 +1,12 @@
 import type { PartitionView, RecordQuery, RecordView } from '../../admin/views.js'
 import type { Brokers } from '../../client/brokers.js'
+import { PartitionScan, RECORD_OVERHEAD_BYTES } from '../../client/consumer/partition-scan.js'
 import { heapLimitBytes } from '../../env/process/heap.js'
 import type { Clock } from '../../env/time/clock.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import type { LogRecord } from '../../protocol/records/index.js'
 import { contentBytes } from '../../protocol/records/record.js'
-import { RECORD_OVERHEAD_BYTES, readRecords, recordView } from './records.js'
+import { recordView } from './record-view.js'
 import { waitForMarkers } from './transactions.js'
 
 /** The share of the heap for the records of one result. As text and Base64, they can take four times their size. */
@@ -74,11 +75,11 @@ export class TopicRecords {
   async #visitPartition(view: PartitionView, query: RecordQuery, visit: Visit): Promise<void> {
     const { max = Number.POSITIVE_INFINITY } = query
     if (max <= 0) return
-    const { name } = this.topic
-    const { partition, logStartOffset, highWatermark: endOffset } = view
-    const range = { ...query, topic: name, partition, logStartOffset, endOffset }
+    const { partition, logStartOffset, highWatermark: to } = view
+    const from = Math.max(query.from ?? 0, logStartOffset)
+    const range = { topic: this.topic.name, partition, from, to }
     let left = max
-    await readRecords(this.brokers().leader(name, partition), range, (...at) => {
+    await new PartitionScan(this.brokers(), range, { isolation: query.isolation }).read((...at) => {
       visit(partition, ...at)
       return --left > 0
     })

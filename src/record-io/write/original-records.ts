@@ -1,8 +1,8 @@
 import type { Brokers } from '../../client/brokers.js'
+import { PartitionScan, type Visit } from '../../client/consumer/partition-scan.js'
 import { partitionsOf } from '../../client/metadata.js'
 import { yieldToEventLoop } from '../../env/time/scheduler.js'
 import { partitionOffsets } from '../../observe/inspect/offsets.js'
-import { readRecords, type Visit } from '../../observe/inspect/records.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import type { LogRecord } from '../../protocol/records/index.js'
 import type { TopicPartition } from '../../protocol/topic-partition.js'
@@ -31,11 +31,11 @@ export async function readOriginals(
     return true
   }
   for (const { from, last } of rangesOf(offsets)) {
-    const endOffset = Math.min(last + 1, highWatermark)
+    const to = Math.min(last + 1, highWatermark)
+    const range = { topic, partition, from: Math.max(from, logStartOffset), to }
     // A share group can consume uncommitted records.
-    const isolation = 'read_uncommitted' as const
-    const range = { topic, partition, from, isolation, logStartOffset, endOffset }
-    await readRecords(brokers.leader(topic, partition), range, visit, yieldToEventLoop)
+    const scan = new PartitionScan(brokers, range, { isolation: 'read_uncommitted' })
+    await scan.read(visit, yieldToEventLoop)
   }
 }
 

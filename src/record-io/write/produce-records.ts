@@ -1,6 +1,6 @@
 import type { Brokers } from '../../client/brokers.js'
 import { partitionForKey } from '../../client/partitioner.js'
-import { sendBatches } from '../../client/produce.js'
+import { IDEMPOTENT_ROUTE, sendBatches } from '../../client/produce.js'
 import { WorkBudget } from '../../env/time/scheduler.js'
 import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.js'
 import {
@@ -8,6 +8,7 @@ import {
   buildBatch,
   CompressionType,
   HEADER_SIZE,
+  incrementSequence,
   type LogRecord,
 } from '../../protocol/records/index.js'
 import { groupBy } from '../../util/group-by.js'
@@ -36,7 +37,7 @@ export type BatchIdentity = Pick<
   'producerId' | 'producerEpoch' | 'baseSequence' | 'transactional'
 >
 
-/** Called for each batch, in order within a partition. */
+/** Reserves the sequence numbers of a partition's next records. */
 export type Identify = (topic: string, partition: number, recordCount: number) => BatchIdentity
 
 /** The bytes of a record. */
@@ -56,6 +57,18 @@ interface InputRecord {
   /** The record's name in errors. */
   readonly at?: string
 }
+
+export interface IndexedRecord extends InputRecord {
+  /** The record's position in the input. */
+  readonly index: number
+}
+
+/** Wraps the sending of each batch, to observe its outcome. */
+export type TrackBatch<T> = (
+  partition: number,
+  batch: readonly T[],
+  send: () => Promise<ProducedBatch>,
+) => Promise<ProducedBatch>
 
 export interface TargetTopic {
   readonly name: string
@@ -78,11 +91,12 @@ export async function produceRecords(
   records: readonly RecordSeed[],
   nowMs: () => number,
   identify?: Identify,
+  track?: TrackBatch<IndexedRecord>,
 ): Promise<readonly ProducedBatch[]> {
   const prepared = await new WorkBudget(MAX_BATCH_RECORDS).map(records, (record, i) =>
     prepareRecord(`records[${i}]`, record),
   )
-  return new TopicWriter(brokers, topic, nowMs, identify).write(prepared)
+  return new TopicWriter(brokers, topic, nowMs, identify).write(prepared, track)
 }
 
 /**
@@ -120,9 +134,10 @@ export function partitioner(partitions: number): (record: PreparedRecord) => num
     partition ?? (key === null ? next++ % partitions : partitionForKey(key, partitions))
 }
 
-/** Produces records to the partitions that {@link partitioner} chooses. */
+/** Produces records to the partitions that {@link partitioner} chooses, in batches that the topic accepts. */
 export class TopicWriter {
   readonly #partitionOf: (record: PreparedRecord) => number
+  #maxBatchBytes: number
 
   constructor(
     private readonly brokers: Brokers,
@@ -133,42 +148,64 @@ export class TopicWriter {
     private readonly identify: Identify = () => ({}),
   ) {
     this.#partitionOf = partitioner(topic.partitions)
+    this.#maxBatchBytes = Math.min(topic.maxBatchBytes ?? MAX_BATCH_BYTES, MAX_BATCH_BYTES)
   }
 
   /** @throws KafkaError if a broker rejects a batch */
-  async write(records: readonly PreparedRecord[]): Promise<ProducedBatch[]> {
+  async write(
+    records: readonly PreparedRecord[],
+    track: TrackBatch<IndexedRecord> = (_partition, _batch, send) => send(),
+  ): Promise<ProducedBatch[]> {
     const timestamp = this.nowMs()
-    const produced: ProducedBatch[] = []
-    for (const [partition, own] of this.byPartition(records.map((record) => ({ record })))) {
-      for (const batch of this.batches(own))
-        produced.push(await this.send(partition, batch, timestamp))
+    const produced: ProducedBatch[][] = []
+    const indexed = records.map((record, index) => ({ record, index }))
+    for (const [partition, own] of groupBy(indexed, ({ record }) => this.#partitionOf(record))) {
+      produced.push(await this.writePartition(partition, own, timestamp, track))
     }
-    return produced
-  }
-
-  byPartition<T extends InputRecord>(records: readonly T[]): ReadonlyMap<number, T[]> {
-    return groupBy(records, ({ record }) => this.#partitionOf(record))
-  }
-
-  batches<T extends InputRecord>(records: readonly T[]): Iterable<readonly T[]> {
-    return batches(records, Math.min(this.topic.maxBatchBytes ?? MAX_BATCH_BYTES, MAX_BATCH_BYTES))
+    return produced.flat()
   }
 
   /**
-   * Produces one batch.
+   * Produces records in order, and splits a batch that the broker rejects as too large.
    *
    * @param timestamp the default for the records
    * @throws KafkaError, which names the invalid record if the broker reports one
    */
-  async send(
+  async writePartition<T extends InputRecord>(
+    partition: number,
+    records: readonly T[],
+    timestamp: number,
+    track: TrackBatch<T>,
+  ): Promise<ProducedBatch[]> {
+    const produced: ProducedBatch[] = []
+    const identity = this.identify(this.topic.name, partition, records.length)
+    let start = 0
+    while (start < records.length) {
+      const [batch] = batches(records.slice(start, start + MAX_BATCH_RECORDS), this.#maxBatchBytes)
+      const send = () => this.#send(partition, batch!, timestamp, identityAt(identity, start))
+      try {
+        produced.push(await track(partition, batch!, send))
+        start += batch!.length
+      } catch (error) {
+        if (!isTooLarge(error) || batch!.length === 1) throw error
+        const bytes = batch!.reduce((sum, { record }) => sum + sizeBound(record), HEADER_SIZE)
+        this.#maxBatchBytes = Math.floor(bytes / 2)
+      }
+    }
+    return produced
+  }
+
+  async #send(
     partition: number,
     batch: readonly InputRecord[],
     timestamp: number,
+    identity: BatchIdentity,
   ): Promise<ProducedBatch> {
     const { name: topic, transactionalId } = this.topic
     const records = batch.map(({ record }) => record)
-    const bytes = encodeBatch(records, timestamp, this.identify(topic, partition, batch.length))
-    const leader = this.brokers.leader(topic, partition)
+    const bytes = encodeBatch(records, timestamp, identity)
+    const route = identity.producerId === undefined ? undefined : IDEMPOTENT_ROUTE
+    const leader = this.brokers.leader(topic, partition, route)
     const data = [{ index: partition, records: bytes }]
     const [response] = await sendBatches(leader, { topic, transactionalId }, data, PRODUCE_VERSION)
     const { errorCode, errorMessage, baseOffset, recordErrors } = response!
@@ -181,6 +218,17 @@ export class TopicWriter {
       : `${topic}-${partition}: ${reason}`
     throw new KafkaError(errorCode as ErrorCode, message)
   }
+}
+
+const isTooLarge = (error: unknown): boolean =>
+  error instanceof KafkaError &&
+  (error.code === ErrorCode.MESSAGE_TOO_LARGE || error.code === ErrorCode.RECORD_LIST_TOO_LARGE)
+
+/** Returns the identity of a batch that starts `skipped` records later. */
+function identityAt(identity: BatchIdentity, skipped: number): BatchIdentity {
+  const { baseSequence } = identity
+  if (baseSequence === undefined) return identity
+  return { ...identity, baseSequence: incrementSequence(baseSequence, skipped) }
 }
 
 /** @param timestamp the default for the records */

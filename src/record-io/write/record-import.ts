@@ -1,25 +1,36 @@
-import { describeConfigs } from '../../admin/configs.js'
+import { visibleTopicConfigs } from '../../admin/configs.js'
 import type { Brokers } from '../../client/brokers.js'
 import { partitionsOf } from '../../client/metadata.js'
-import { ConfigResourceType } from '../../metadata/config/resource.js'
 import { groupByTopic } from '../../protocol/topic-partition.js'
 import { requireNoOtherWriter } from '../../schema-registry/administration.js'
 import { isPlainValue, setSchemaId } from '../../schema-registry/decoding/framing.js'
 import type { SchemaRegistry } from '../../schema-registry/registry.js'
-import type { RecordSource, SourceRecord } from '../read/record-source.js'
+import { groupBy } from '../../util/group-by.js'
+import type { RecordSource } from '../read/record-source.js'
 import { ExportedSchemas } from '../schemas/exported-schemas.js'
 import type { RenumberingChoice } from '../schemas/schema-id-evidence.js'
 import { isLocal, SchemaImport, type SchemaTarget } from '../schemas/schema-import.js'
-import { type Identify, type ProducedBatch, TopicWriter } from './produce-records.js'
+import {
+  type Identify,
+  type ProducedBatch,
+  partitioner,
+  TopicWriter,
+  type TrackBatch,
+} from './produce-records.js'
 import { RecordSummary, type TopicConfigs, validatedParts } from './record-summary.js'
 import type { ValidationOptions } from './topic-validation.js'
-import { type ResumeAdvice, WriteProgress } from './write-progress.js'
+import { type Batch, type ResumeAdvice, type Row, WriteProgress } from './write-progress.js'
 
 /** A topic as it will be when the records are written. */
 export interface ImportTopic {
   readonly partitions: number
   readonly configs: TopicConfigs
+  /** Set if the user may not read the configs, so that all are unknown. */
+  readonly areConfigsDenied?: boolean
 }
+
+/** Sends a batch, or throws to end the write. */
+export type SendBatch = (send: () => Promise<ProducedBatch>) => Promise<ProducedBatch>
 
 export interface WriteOptions {
   readonly brokers: Brokers
@@ -30,6 +41,7 @@ export interface WriteOptions {
   /** The result of {@link RecordImport.progress} (default: nothing was written before). */
   readonly progress?: WriteProgress
   readonly identify?: Identify
+  readonly guard?: SendBatch | undefined
   /** Called after each batch. */
   readonly onWritten?: (batches: readonly ProducedBatch[]) => void
 }
@@ -107,6 +119,12 @@ export class RecordImport {
       ([name, { partitions, configs }]) =>
         this.summaries.get(name)?.check(name, partitions, configs, nowMs) ?? [],
     )
+    for (const [name, { areConfigsDenied }] of topics) {
+      if (!areConfigsDenied) continue
+      warnings.push(
+        `The records are not checked against the configs of topic ${name}, because the DescribeConfigs permission is missing`,
+      )
+    }
     return [...this.#warnings, ...warnings]
   }
 
@@ -187,6 +205,7 @@ export class RecordImport {
   /** @throws KafkaError */
   async write(options: WriteOptions): Promise<void> {
     const { brokers, topics, nowMs, identify, progress = this.progress(topics) } = options
+    const { guard = (send) => send(), onWritten } = options
     this.#progress = progress
     const writers = new Map<string, TopicWriter>()
     for (const [name, { partitions, configs }] of topics) {
@@ -196,12 +215,44 @@ export class RecordImport {
       writers.set(name, new TopicWriter(brokers, topic, nowMs, identify))
     }
     if (writers.size === 0) return
+    await progress.verify(this.#partitioned(topics, nowMs))
+    for await (const batch of this.#partitioned(topics, nowMs)) {
+      const { topic, partition, timestamp } = batch
+      const track: TrackBatch<Row> = async (_, records, send) => {
+        const produced = await progress.track({ topic, partition, records }, () => guard(send))
+        onWritten?.([produced])
+        return produced
+      }
+      await writers
+        .get(topic)!
+        .writePartition(partition, progress.unwritten(batch), timestamp, track)
+    }
+  }
+
+  /** Reads the input, and yields the final records of each chunk by partition, with their default timestamp. */
+  async *#partitioned(
+    topics: WriteOptions['topics'],
+    nowMs: () => number,
+  ): AsyncGenerator<Batch & { readonly timestamp: number }> {
+    const targets = new Map(
+      [...topics].map(([name, each]) => [name, { count: 0, choose: partitioner(each.partitions) }]),
+    )
     for await (const chunk of this.source()) {
       for (const [topic, own] of groupByTopic((await this.#schemaImport?.adapt(chunk)) ?? chunk)) {
+        const target = targets.get(topic)
+        if (target === undefined) continue
         const id = this.#avroSchemas.get(topic)?.id
         for (const { record, avroSchema } of own) if (avroSchema) setSchemaId(record.value!, id!)
-        const writer = writers.get(topic)
-        if (writer !== undefined) await writeChunk(writer, own, progress, options)
+        const timestamp = nowMs()
+        const rows = own.map(({ at, record, stored }) => ({
+          at,
+          record,
+          stored,
+          index: target.count++,
+        }))
+        for (const [partition, records] of groupBy(rows, ({ record }) => target.choose(record))) {
+          yield { topic, partition, records, timestamp }
+        }
       }
     }
   }
@@ -223,27 +274,13 @@ export class RecordImport {
   }
 }
 
-/** @param chunk records for the writer's topic */
-async function writeChunk(
-  writer: TopicWriter,
-  chunk: readonly SourceRecord[],
-  progress: WriteProgress,
-  { nowMs, onWritten }: WriteOptions,
-): Promise<void> {
-  const { topic } = chunk[0]!
-  const timestamp = nowMs()
-  for (const [partition, own] of writer.byPartition(chunk)) {
-    for (const records of writer.batches(progress.unwritten({ topic, partition, records: own }))) {
-      const sending = writer.send(partition, records, timestamp)
-      const produced = await progress.track({ topic, partition, records }, sending)
-      onWritten?.([produced])
-    }
-  }
-}
-
 /** Describes an existing topic. @throws KafkaError */
 export async function describeTarget(brokers: Brokers, topic: string): Promise<ImportTopic> {
   const { length: partitions } = await partitionsOf(brokers, topic)
-  const configs = await describeConfigs(brokers.client, ConfigResourceType.TOPIC, topic)
-  return { partitions, configs: (name) => configs.find((each) => each.name === name)?.value }
+  const configs = await visibleTopicConfigs(brokers, topic)
+  return {
+    partitions,
+    configs: (name) => configs?.find((each) => each.name === name)?.value,
+    areConfigsDenied: configs === undefined,
+  }
 }

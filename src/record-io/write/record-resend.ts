@@ -1,4 +1,5 @@
 import type { Brokers } from '../../client/brokers.js'
+import { knownTopic } from '../../client/metadata.js'
 import { partitionForKey } from '../../client/partitioner.js'
 import { KafkaError } from '../../protocol/errors.js'
 import { groupBy } from '../../util/group-by.js'
@@ -12,7 +13,14 @@ import {
   type RecordContent,
   sizeBound,
 } from './produce-records.js'
-import { describeTarget, type ImportTopic, RecordImport } from './record-import.js'
+import { describeTarget, type ImportTopic, RecordImport, type SendBatch } from './record-import.js'
+import {
+  requireSameSource,
+  type SelectedRange,
+  selectionOf,
+  sourceSuffix,
+  withoutSource,
+} from './resend-token.js'
 import { RoundRobin, withoutRoundRobin } from './round-robin.js'
 import type { ValidationOptions } from './topic-validation.js'
 import { type ResumeAdvice, WriteProgress } from './write-progress.js'
@@ -31,7 +39,7 @@ export interface ResendPlan {
   readonly targets: readonly TopicCount[]
   readonly warnings: readonly string[]
   /** @throws KafkaError, which reports the records that were written */
-  write(producer: IdempotentProducer, advise: ResumeAdvice): Promise<void>
+  write(producer: IdempotentProducer, advise: ResumeAdvice, guard?: SendBatch): Promise<void>
 }
 
 export interface ResendOptions extends ValidationOptions {
@@ -39,6 +47,8 @@ export interface ResendOptions extends ValidationOptions {
   readonly to: string | undefined
   /** The token from the error of an earlier attempt. */
   readonly resume: string | undefined
+  /** Whether the same options could later select other offsets, so that a token must list these. */
+  readonly canSelectionMove?: boolean
   readonly nowMs: () => number
 }
 
@@ -52,7 +62,7 @@ interface SelectedRecord {
 
 /** Produces stored records again with their keys, values and headers, partitioned by key. */
 export class RecordResend {
-  readonly #selected: SelectedRecord[] = []
+  #selected: SelectedRecord[] = []
   #bytes = 0
 
   constructor(private readonly sourceTopic: string) {}
@@ -79,6 +89,22 @@ export class RecordResend {
     })
   }
 
+  /** The offsets from the first to the last selected record of each partition. */
+  get #ranges(): SelectedRange[] {
+    const places = this.#selected.map(({ stored }) => stored)
+    return [...groupBy(places, ({ partition }) => partition)].map(([partition, own]) => {
+      return { partition, from: own[0]!.offset, to: own.at(-1)!.offset + 1 }
+    })
+  }
+
+  #retainOnly(ranges: readonly SelectedRange[]): void {
+    const byPartition = new Map(ranges.map((each) => [each.partition, each]))
+    this.#selected = this.#selected.filter(({ stored: { partition, offset } }) => {
+      const range = byPartition.get(partition)
+      return range !== undefined && range.from <= offset && offset < range.to
+    })
+  }
+
   #retain(content: RecordContent): PreparedRecord {
     const size = sizeBound(content)
     this.#bytes += size
@@ -100,7 +126,10 @@ export class RecordResend {
    * @throws TypeError if a record has no target, KafkaError if a topic is missing or would reject a record
    */
   async plan(options: ResendOptions): Promise<ResendPlan> {
-    const { brokers, to, resume, nowMs } = options
+    const { brokers, to, nowMs } = options
+    const resume = withoutSource(options.resume)
+    const selection = selectionOf(options.resume)
+    if (selection !== undefined) this.#retainOnly(selection)
     const lost = this.#selected.find(({ origin }) => (to ?? origin) === undefined)
     if (lost) throw new NoOriginError(`${lost.at} has no header with its original topic`)
     const topics = new Map<string, ImportTopic>()
@@ -108,6 +137,11 @@ export class RecordResend {
       topics.set(topic, await describeTarget(brokers, topic))
     }
     const progress = new WriteProgress(this.sourceTopic, topics, withoutRoundRobin(resume))
+    const { topicId } = await knownTopic(brokers, this.sourceTopic)
+    requireSameSource(options.resume, topicId)
+    // A resend to its own source would select its copies in the next attempt.
+    const canMove = options.canSelectionMove || topics.has(this.sourceTopic)
+    const source = sourceSuffix(topicId, selection ?? (canMove ? this.#ranges : []))
     const restoreWarnings = await this.#restoreOriginals(brokers, to)
     const routed = this.#selected.map((selected) => {
       const topic = to ?? selected.origin!.topic
@@ -128,11 +162,11 @@ export class RecordResend {
       ...this.#partitionWarnings(topics),
       ...retryWarnings(records),
     ]
-    const write: ResendPlan['write'] = async (producer, advise) => {
+    const write: ResendPlan['write'] = async (producer, advise, guard) => {
       const identify = producer.identify.bind(producer)
       await input.reportingProgress(
-        () => input.write({ brokers, topics, nowMs, identify, progress }),
-        (token) => advise(token + roundRobin.tokenSuffix),
+        () => input.write({ brokers, topics, nowMs, identify, progress, guard }),
+        (token) => advise(token + roundRobin.tokenSuffix + source),
       )
     }
     const targets =

@@ -1,18 +1,11 @@
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import type { SourceRecord } from '../read/record-source.js'
+import { failureReport, isRejection } from './failure-report.js'
 
-/** After any other error, the batch or an earlier attempt to send it may have been appended. */
-const REJECTIONS: readonly ErrorCode[] = [
-  ErrorCode.CORRUPT_MESSAGE,
-  ErrorCode.INVALID_RECORD,
-  ErrorCode.INVALID_TIMESTAMP,
-  ErrorCode.MESSAGE_TOO_LARGE,
-  ErrorCode.POLICY_VIOLATION,
-  ErrorCode.RECORD_LIST_TOO_LARGE,
-  ErrorCode.TOPIC_AUTHORIZATION_FAILED,
-]
 /** The input's name, and for each target `/TOPIC:PARTITIONS` with a list of `,ROUTE=POSITION`. */
 const TOKEN = /^[\w.-]+(\/[\w.-]+:\d+(,\d+(:\d+)?=\d+)+)*$/
+
+/** The end of a file's token. Tokens of 0.6.0 lack it. */
+const DIGEST = /\+([0-9a-f]{1,8})$/
 
 /** Returns the instruction for continuing a write, such as `repeat the command with --resume TOKEN`. */
 export type ResumeAdvice = (token: string) => string
@@ -21,10 +14,15 @@ type Targets = ReadonlyMap<string, { readonly partitions: number }>
 /** By topic and route: the number of written records of a file, or the next offset of a source partition. */
 type Positions = Map<string, Map<string, number>>
 
-interface Batch {
+export interface Row extends Pick<SourceRecord, 'at' | 'record' | 'stored'> {
+  /** The position among the input's records for the same topic. */
+  readonly index: number
+}
+
+export interface Batch<T = Row> {
   readonly topic: string
   readonly partition: number
-  readonly records: readonly SourceRecord[]
+  readonly records: readonly T[]
 }
 
 /**
@@ -42,6 +40,8 @@ export class WriteProgress {
   /** The description of the last written record of each route. */
   readonly #last = new Map<string, string>()
   #inFlight: Batch | undefined
+  /** The digest of a file's written rows; undefined if it is unknown. */
+  #digest: number | undefined = 0
 
   /**
    * @param input a name that distinguishes the input from those that a token does not fit
@@ -63,8 +63,29 @@ export class WriteProgress {
     return counts.reduce((sum, count) => sum + count, 0)
   }
 
+  /**
+   * Checks that the token selects the rows of a file that were written. Other keys or options would send
+   * other rows to each partition.
+   *
+   * @throws TypeError
+   */
+  async verify(batches: AsyncIterable<Batch>): Promise<void> {
+    const expected = this.#digest
+    if (this.total === 0 || expected === undefined) return
+    let digest = 0
+    for await (const batch of batches) {
+      const count = batch.records.length - this.unwritten(batch).length
+      digest = withRows(digest, batch.records.slice(0, count))
+    }
+    this.#seen.clear()
+    if (digest === expected) return
+    throw new TypeError(
+      'the resume token does not fit, because rows now go to other partitions: use the same options, and keep the order and the keys of the rows',
+    )
+  }
+
   /** Removes the records that an earlier attempt wrote. Pass each record of a file once, in order. */
-  unwritten({ topic, partition, records }: Batch): readonly SourceRecord[] {
+  unwritten<T extends Pick<Row, 'stored'>>({ topic, partition, records }: Batch<T>): readonly T[] {
     const key = `${topic}-${partition}`
     const seen = this.#seen.get(key) ?? 0
     this.#seen.set(key, seen + records.length)
@@ -75,13 +96,16 @@ export class WriteProgress {
     )
   }
 
-  /** Records the outcome of sending a batch. */
-  async track<T>(batch: Batch, sending: Promise<T>): Promise<T> {
+  /** Records the outcome of a batch. If `send` throws immediately, nothing has been sent. */
+  async track<T>(batch: Batch, send: () => Promise<T>): Promise<T> {
+    this.#inFlight = undefined
+    const sending = send()
     this.#inFlight = batch
     const result = await sending
     this.#inFlight = undefined
     const { topic, partition, records } = batch
     this.written += records.length
+    this.#digest = this.#digestWith(batch)
     for (const [route, { at }] of advance(this.#positions, batch)) {
       this.#last.set(`${topic} ${route}`, `${topic}-${partition} up to ${placeOf(at)}`)
     }
@@ -94,47 +118,42 @@ export class WriteProgress {
    * @param count the number of records in the input
    */
   describeFailure(error: Error, count: number, advise: ResumeAdvice | undefined): string {
-    const isRejected = error instanceof KafkaError && REJECTIONS.includes(error.code)
-    const unknown = isRejected ? undefined : this.#inFlight
+    const unknown = isRejection(error) ? undefined : this.#inFlight
     if (this.written === 0 && unknown === undefined) return ''
-    const facts = [` (${this.written} of ${count} records were written before the failure).`]
-    if (this.written > 0)
-      facts.push(`Written: the records for ${[...this.#last.values()].join('; ')}.`)
-    if (unknown !== undefined) {
-      const { topic, partition, records } = unknown
-      facts.push(
-        `Check the end of ${topic}-${partition} first: the batch that ends with ${placeOf(records.at(-1)!.at)} may also have been written.`,
-      )
-    }
-    return [facts.join(' '), ...this.#advice(unknown, advise)].join('\n')
+    return failureReport({
+      amount: `${this.written} of ${count}`,
+      written: [...this.#last.values()],
+      resume: advise?.(this.#token()),
+      unknown: unknown && {
+        target: `${unknown.topic}-${unknown.partition}`,
+        lastPlace: placeOf(unknown.records.at(-1)!.at),
+        resume: advise?.(this.#token(unknown)),
+      },
+    })
   }
 
-  /** Returns lines that start with "To", which the terminal prints as advice. */
-  #advice(unknown: Batch | undefined, advise: ResumeAdvice | undefined): string[] {
-    if (advise === undefined) {
-      return this.written === 0
-        ? []
-        : ['To continue without duplicates, omit the written records, or delete their topics first']
-    }
-    const resume = advise(this.#token(this.#positions))
-    if (unknown === undefined) return [`To continue without duplicates, ${resume}`]
+  #digestWith({ records }: Batch): number | undefined {
+    // The offsets of stored records identify them already.
+    if (this.#digest === undefined || records[0]!.stored !== undefined) return undefined
+    return withRows(this.#digest, records)
+  }
+
+  /** @param assumed a batch to count as written */
+  #token(assumed?: Batch): string {
     const positions = structuredClone(this.#positions)
-    advance(positions, unknown)
-    return [
-      `To continue if that batch is missing, ${resume}`,
-      `To continue if it was written, ${advise(this.#token(positions))}`,
-    ]
-  }
-
-  #token(positions: Positions): string {
+    if (assumed !== undefined) advance(positions, assumed)
+    const digest = assumed === undefined ? this.#digest : this.#digestWith(assumed)
+    const suffix = digest === undefined || positions.size === 0 ? '' : `+${digest.toString(16)}`
     const topics = [...positions].map(([topic, routes]) => {
       const entries = [...routes].map(([route, position]) => `${route}=${position}`)
       return `${topic}:${this.#partitions.get(topic)},${entries.join()}`
     })
-    return [this.input, ...topics].join('/')
+    return [this.input, ...topics].join('/') + suffix
   }
 
-  #restore(token: string): void {
+  #restore(text: string): void {
+    const token = text.replace(DIGEST, '')
+    const digest = DIGEST.exec(text)?.[1]
     if (!TOKEN.test(token))
       throw new TypeError('the resume token is invalid: copy it from the error message')
     const [input, ...topics] = token.split('/')
@@ -143,8 +162,10 @@ export class WriteProgress {
         'the resume token belongs to another input: use the same source and options, and do not add or remove rows of a file',
       )
     }
-    for (const text of topics) {
-      const [target, ...entries] = text.split(',')
+    if (topics.length > 0)
+      this.#digest = digest === undefined ? undefined : Number.parseInt(digest, 16)
+    for (const part of topics) {
+      const [target, ...entries] = part.split(',')
       const [topic, partitions] = target!.split(':') as [string, string]
       if (this.#partitions.get(topic) !== Number(partitions)) {
         throw new TypeError(
@@ -160,19 +181,27 @@ export class WriteProgress {
   }
 }
 
-const routeOf = ({ stored }: SourceRecord, partition: number): string =>
+/** Adds rows to a digest that does not depend on their order. */
+function withRows(digest: number, rows: readonly Row[]): number {
+  let sum = digest
+  for (const { index } of rows) {
+    // Without this mixing, sets of rows with the same sum would have the same digest.
+    const scattered = Math.imul(index + 1, 0x9e3779b1)
+    sum = (sum + Math.imul(scattered ^ (scattered >>> 15), scattered | 1)) >>> 0
+  }
+  return sum
+}
+
+const routeOf = ({ stored }: Pick<Row, 'stored'>, partition: number): string =>
   stored === undefined ? String(partition) : `${stored.partition}:${partition}`
 
 const placeOf = (at: string): string => at.replace(/: the (record|event)$/, '')
 
 /** Moves the positions past a batch, and returns the last record of each route. */
-function advance(
-  positions: Positions,
-  { topic, partition, records }: Batch,
-): Map<string, SourceRecord> {
+function advance(positions: Positions, { topic, partition, records }: Batch): Map<string, Row> {
   const routes = positions.get(topic) ?? new Map<string, number>()
   positions.set(topic, routes)
-  const last = new Map<string, SourceRecord>()
+  const last = new Map<string, Row>()
   for (const each of records) last.set(routeOf(each, partition), each)
   for (const [route, { stored }] of last) {
     routes.set(route, stored ? stored.offset + 1 : (routes.get(route) ?? 0) + records.length)

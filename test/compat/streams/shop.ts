@@ -4,6 +4,7 @@ import { systemNetwork } from '../../../src/env/net/node-network.js'
 import { systemRandom } from '../../../src/env/random.js'
 import { systemClock } from '../../../src/env/time/clock.js'
 import { KafkaOperations } from '../../../src/operations/kafka-operations.js'
+import { readTopic } from '../../support/client/kafka-fixture.js'
 import type { Teardown } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
 
@@ -20,7 +21,6 @@ const LINES = 10
 const ORDERS = 5
 const PAUSE_MS = 200
 const DONE_TIMEOUT_MS = 120_000
-const ALL = 1_000_000
 
 /** Continuously produces input for Shop.java and verifies its output. */
 export class Shop {
@@ -106,7 +106,7 @@ export class Shop {
   }
 
   async #read(topic: TopicName) {
-    return (await this.kafka.records(`${this.name}-${topic}`, { max: ALL })).records
+    return readTopic(this.kafka, `${this.name}-${topic}`)
   }
 }
 

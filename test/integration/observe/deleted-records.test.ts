@@ -1,13 +1,15 @@
 // Kafka Streams and retention can delete records between a query of the offsets and the read that follows it.
+
 import t, { type Test } from 'tap'
 import { Admin } from '../../../src/admin/admin.js'
+import { partitionViews } from '../../../src/admin/partitions.js'
 import {
   AbortedPartitions,
   countRecords,
   topicStates,
 } from '../../../src/observe/diagnosis/topic-state.js'
 import { lagAt } from '../../../src/observe/inspect/lag.js'
-import { readRecords } from '../../../src/observe/inspect/records.js'
+import { TopicRecords } from '../../../src/observe/inspect/topic-records.js'
 import { ErrorCode } from '../../../src/protocol/errors.js'
 import { startKafka } from '../../support/client/kafka-fixture.js'
 
@@ -17,8 +19,9 @@ async function staleState(t: Test, count: number) {
   const { kafka } = await startKafka(t, { seed: { topics: { orders: { records } } } })
   const { brokers } = kafka
   const state = (await topicStates(brokers)).get('orders')![0]!
+  const views = (await partitionViews(brokers)).get('orders')!
   await new Admin(() => brokers).deleteRecords('orders', 0, count)
-  return { brokers, state }
+  return { brokers, state, views }
 }
 
 for (const count of [1, 3]) {
@@ -28,16 +31,23 @@ for (const count of [1, 3]) {
     t.equal(await countRecords(brokers, [state]), 3 - count)
     t.equal((await lagAt(brokers, { ...state, offset: 0 }, state)) > 0, count < 3)
   })
+
+  t.test(
+    `records() and count() return what remains after ${count} of 3 were deleted`,
+    async (t) => {
+      const { brokers, views } = await staleState(t, count)
+      const source = { name: 'orders', partitions: () => views }
+      const topic = new TopicRecords(source, () => brokers, brokers.clock)
+      const values = (await topic.all()).map(({ value }) => value)
+      t.strictSame(values, ['a', 'b', 'c'].slice(count))
+      t.equal(await topic.count(), 3 - count)
+    },
+  )
 }
 
-t.test('an incomplete read of the data, and an offset beyond the log, still fail', async (t) => {
+t.test('an offset beyond the log fails', async (t) => {
   const { brokers, state } = await staleState(t, 1)
   const outOfRange = { code: ErrorCode.OFFSET_OUT_OF_RANGE }
-  const leader = brokers.leader('orders', 0)
-  await t.rejects(
-    readRecords(leader, { ...state, endOffset: 3 }, () => true),
-    outOfRange,
-  )
   await t.rejects(
     lagAt(brokers, { ...state, offset: 8 }, { ...state, highWatermark: 9 }),
     outOfRange,

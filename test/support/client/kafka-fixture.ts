@@ -1,3 +1,4 @@
+import { partitionViews } from '../../../src/admin/partitions.js'
 import { LazyConnections } from '../../../src/cli/context/connections.js'
 import {
   type BrokerOptions,
@@ -7,7 +8,9 @@ import {
   startBroker,
   startCluster,
 } from '../../../src/index.js'
+import { TopicRecords } from '../../../src/observe/inspect/topic-records.js'
 import type { KafkaOperations } from '../../../src/operations/kafka-operations.js'
+import { type RecordModel, recordModel } from '../../../src/operations/models.js'
 import type { Teardown } from '../teardown.js'
 import { until } from '../until.js'
 
@@ -56,4 +59,15 @@ export async function restartDuringRequest(
   await broker.stop()
   await Promise.race([request(), until(() => failures > 0)])
   await broker.start()
+}
+
+/** Reads all committed records of a topic. */
+export async function readTopic(
+  { brokers }: KafkaOperations,
+  name: string,
+): Promise<RecordModel[]> {
+  await brokers.topicWithLeaders(name)
+  const partitions = async () => (await partitionViews(brokers, [name])).get(name)!
+  const topic = new TopicRecords({ name, partitions }, () => brokers, brokers.clock)
+  return (await topic.all()).map(recordModel)
 }

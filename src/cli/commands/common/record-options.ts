@@ -47,6 +47,11 @@ export const fromOption: OptionSyntax = {
   help: "Start at earliest, latest, an offset, a date, or a relative time such as '1h ago'",
 }
 
+export const corruptOption = (byDefault: string): OptionSyntax => ({
+  value: 'ACTION',
+  help: `Handle a batch that does not match its CRC: fail, skip or read (default: ${byDefault})`,
+})
+
 export const filterOptions: Options = {
   key: { value: 'TEXT', help: 'Select only records with this key' },
   search: {

@@ -14,7 +14,7 @@ import { mapInBatches } from '../../../util/map-in-batches.js'
 import type { CommandContext, CommandForm, CommandOutput } from '../../context/command.js'
 import { ControlOperations } from '../../context/control-operations.js'
 import { isUnsignedInteger, parseKeyValue, UsageError } from '../../parsing/usage.js'
-import { listOf, parsePosition } from '../../parsing/values.js'
+import { listOf, parsePosition, resemblesTimestamp } from '../../parsing/values.js'
 import { cell, partitionsText, table, tableWithNotes } from '../../terminal/table.js'
 import { notifyRepeated } from '../common/common-options.js'
 
@@ -220,7 +220,7 @@ async function newOffsets(
     if (offset === undefined) throw new Error(`${name} currently has no leader`)
     if ('offset' in position && position.offset !== offset) {
       // rpk reads such a number as a time.
-      const isTimestamp = /^1\d{9}(\d{3})?$/.test(String(position.offset))
+      const isTimestamp = resemblesTimestamp(position.offset)
       const advice = isTimestamp ? `. For a timestamp, write --to @${position.offset}` : ''
       call.notify(clampWarning(name, position.offset, offset) + advice)
     }

@@ -1,88 +1,33 @@
-// Implements `samsa consume --group` with the consumer of kafka-console-consumer.
+// Implements `samsa consume --group`.
 
 import { END, FIRST } from '../../../admin/position.js'
-import { EARLIEST, LATEST, listOffsets, READ_COMMITTED } from '../../../client/list-offsets.js'
-import { partitionsIn } from '../../../client/metadata.js'
-import { FetchedRecords, recordView } from '../../../observe/inspect/records.js'
-import { type RecordModel, recordModel } from '../../../operations/models.js'
-import { MAGIC_V2, magic } from '../../../protocol/records/index.js'
-import { partitionName } from '../../../protocol/topic-partition.js'
+import type { Delivery } from '../../../client/consumer/fetcher.js'
+import type { PartitionPosition } from '../../../client/consumer/partition-position.js'
+import { TopicConsumer } from '../../../client/consumer/topic-consumer.js'
+import type { TopicReader } from '../../../client/consumer/topic-reader.js'
+import { EARLIEST, LATEST } from '../../../client/list-offsets.js'
+import { addToMessage } from '../../../util/error-message.js'
+import { shellQuote } from '../../../util/shell-quote.js'
 import type { CommandContext } from '../../context/command.js'
-import { LazyConnections } from '../../context/connections.js'
 import { UsageError } from '../../parsing/usage.js'
-import { type Fetched, type Position, TopicConsumer } from '../../tools/console/consumer.js'
-import { GroupMember } from '../../tools/console/group-member.js'
-import type { DecodedRecord } from './record-decoder.js'
-import type { RecordPrinter } from './record-printer.js'
+import { isClosedPipe, OutputError } from '../../terminal/output-error.js'
+import { consumerSettings } from './follow-topic.js'
+import type { LimitedOutput } from './limited-output.js'
 import type { RecordRange } from './record-range.js'
+import type { PartitionRange } from './topic-ranges.js'
 
-const READ_UNCOMMITTED = 0
-const COMMIT_INTERVAL_MS = 1000
 const MEMBERSHIP = {
   groupInstanceId: null,
   // Short, because a command that is killed does not leave the group.
   sessionTimeoutMs: 10_000,
   rebalanceTimeoutMs: 60_000,
   heartbeatIntervalMs: 1000,
+  commitIntervalMs: 1000,
 }
-
-interface GroupReading {
-  readonly topic: string
-  readonly range: RecordRange
-  readonly follows: boolean
-  readonly select: (models: readonly RecordModel[]) => AsyncIterable<readonly DecodedRecord[]>
-  readonly printer: RecordPrinter
-}
-
-/** Prints up to `max` records as a member of a group, and commits. @throws UsageError, KafkaError */
-export async function consumeAsGroup(
-  call: CommandContext,
-  reading: GroupReading,
-  max: number,
-): Promise<void> {
-  const { topic, range, follows } = reading
-  const groupId = call.value('group')!
-  const resetTo = resetTimestamp(range)
-  const isolationLevel = call.has('uncommitted') ? READ_UNCOMMITTED : READ_COMMITTED
-  const { brokers } = await call.kafka()
-  const partitions = partitionsIn([await brokers.topicWithLeaders(topic)])
-  const ends = await listOffsets(brokers, partitions, LATEST, isolationLevel)
-  const isAtEnd = (position: Position): boolean =>
-    position.offset !== undefined && position.offset >= (ends.get(partitionName(position)) ?? 0)
-  const blocking = new LazyConnections(call.value, call.environment)
-  const member = new GroupMember(brokers, (await blocking.kafka()).brokers, {
-    ...MEMBERSHIP,
-    groupId,
-  })
-  const consumer = new TopicConsumer(brokers, {
-    topics: topic,
-    includesInternalTopics: true,
-    mayCreateTopic: false,
-    only: undefined,
-    resetTo: () => resetTo,
-    isolationLevel,
-    group: { id: groupId, member },
-    commitIntervalMs: COMMIT_INTERVAL_MS,
-    warn: call.notify,
-  })
-  const poll = interruptible(call, consumer)
-  try {
-    await reading.printer.add([])
-    let remaining = max
-    while (remaining > 0) {
-      const fetched = await poll()
-      if (fetched === undefined) return
-      for (const each of fetched) remaining -= await printFetched(reading, each, remaining)
-      if (!follows && !member.mustJoin && consumer.positions.every(isAtEnd)) return
-    }
-  } finally {
-    await consumer.close()
-    await blocking.close()
-  }
-}
+const CONNECTION_OPTIONS = ['bootstrap', 'command-config', 'control']
 
 /** Returns the start of partitions without a committed offset. @throws UsageError */
-function resetTimestamp({ from, shift, until = END }: RecordRange): bigint {
+export function resetTimestamp({ from, shift, until = END }: RecordRange): bigint {
   if (shift === 0 && until === END) {
     if (from === FIRST) return EARLIEST
     if (from === END) return LATEST
@@ -92,57 +37,130 @@ function resetTimestamp({ from, shift, until = END }: RecordRange): bigint {
   )
 }
 
-/** Returns a poll function that resolves to undefined after a stop signal, even during a rebalance. */
-function interruptible(
-  call: CommandContext,
-  consumer: TopicConsumer,
-): () => Promise<readonly Fetched[] | undefined> {
-  let isStopped = false
-  let interrupt = (): void => {}
-  call.onStopSignal((exitCode) => {
-    call.setExitCode?.(exitCode)
-    isStopped = true
-    interrupt()
-  })
-  return () =>
-    new Promise((resolve, reject) => {
-      interrupt = () => resolve(undefined)
-      if (isStopped) interrupt()
-      else consumer.poll().then(resolve, reject)
-    })
-}
+/** Prints records as a member of a group, and commits those that the output has accepted. */
+export class GroupConsumer {
+  readonly #groupId: string
+  readonly #consumer: TopicConsumer
+  #isStopped = false
+  #hasAssignment = false
+  #interruptPoll = (): void => {}
 
-/** Prints up to `max` selected records, and then advances the position. @returns their number */
-async function printFetched(
-  { select, printer }: GroupReading,
-  [position, data]: Fetched,
-  max: number,
-): Promise<number> {
-  if (max === 0) return 0
-  if (magic(data.records!, 0) < MAGIC_V2) {
-    throw new Error(
-      `${partitionName(position)} has records from before Kafka 0.11, which --group cannot read`,
+  /** @param ranges the ends at which to stop, by partition; undefined to follow the topic */
+  constructor(
+    private readonly call: CommandContext,
+    private readonly reader: TopicReader,
+    private readonly resetTo: bigint,
+    private readonly ranges: readonly PartitionRange[] | undefined,
+  ) {
+    this.#groupId = call.value('group')!
+    this.#consumer = new TopicConsumer(reader.brokers, {
+      ...consumerSettings(reader),
+      resetTo: () => resetTo,
+      retriesForever: ranges === undefined,
+      group: { ...MEMBERSHIP, groupId: this.#groupId },
+    })
+    call.onStopSignal((exitCode) => {
+      call.setExitCode?.(exitCode)
+      this.#isStopped = true
+      this.#interruptPoll()
+    })
+  }
+
+  /** @throws KafkaError, OutputError */
+  async run(output: LimitedOutput): Promise<void> {
+    try {
+      await this.#consume(output)
+    } catch (error) {
+      if (error instanceof OutputError) {
+        addToMessage(
+          error,
+          ` (the group continues after the first ${output.count} records of the output)`,
+        )
+      }
+      await this.#close().catch((commitError) => {
+        if (!isClosedPipe(error)) this.call.notify((error as Error).message)
+        throw commitError
+      })
+      throw error
+    }
+    await this.#close()
+  }
+
+  async #consume(output: LimitedOutput): Promise<void> {
+    const mayPrint = (): boolean =>
+      !this.#isStopped && !output.isFull && !this.#consumer.isRebalancing
+    await output.print([])
+    while (!this.#isStopped && !output.isFull) {
+      for (const delivery of await this.#poll()) {
+        if (mayPrint()) await output.printDelivery(delivery, mayPrint)
+      }
+      if (this.#consumer.isRebalancing) continue
+      if (!this.#hasAssignment) this.#reportUnusedStart()
+      this.#hasAssignment = true
+      if (this.#isAtEnd) return this.#reportOtherMembers()
+    }
+  }
+
+  /** Resolves without records after a stop signal, even during a rebalance. */
+  #poll(): Promise<readonly Delivery[]> {
+    return new Promise((resolve, reject) => {
+      this.#interruptPoll = () => resolve([])
+      this.#consumer.poll().then(resolve, reject)
+    })
+  }
+
+  get #isAtEnd(): boolean {
+    const { ranges } = this
+    if (ranges === undefined) return false
+    return this.#consumer.positions.every(({ partition, offset, isRewound, endOffset }) => {
+      // Only a Fetch response shows that a committed offset is in range.
+      if (offset === undefined || endOffset === undefined) return false
+      return offset >= (isRewound ? endOffset : (ranges[partition]?.to ?? 0))
+    })
+  }
+
+  /** kcat starts at its `-o` even if the group has offsets. */
+  #reportUnusedStart(): void {
+    const hasOffsets = this.#consumer.positions.some(({ committed }) => committed !== undefined)
+    if (!hasOffsets || !this.call.has('from')) return
+    const command = this.#resetCommand(['--to', this.resetTo === LATEST ? 'latest' : 'earliest'])
+    this.call.notify(
+      `group ${this.#groupId} resumes at its committed offsets, and --from applies only to partitions without one. To move the group, stop its members and run: ${command}`,
     )
   }
-  const records = new FetchedRecords(data, position.offset!)
-  const models = Array.from(records, ([batch, at, record]) =>
-    recordModel(recordView(position.topic, position.partition, batch, at, record)),
-  )
-  let count = 0
-  for await (const chunk of select(models)) {
-    const shown = chunk.slice(0, max - count)
-    await printer.add(shown)
-    count += shown.length
-    if (count < max) continue
-    advance(position, shown.at(-1)!.model.offset + 1)
-    return count
-  }
-  advance(position, Math.max(position.offset!, records.nextOffset))
-  return count
-}
 
-function advance(position: Position, offset: number): void {
-  position.offset = offset
-  // The epoch of the previous commit does not apply to this offset.
-  position.leaderEpoch = -1
+  async #reportOtherMembers(): Promise<void> {
+    const { positions } = this.#consumer
+    const { partitionCount, options } = this.reader
+    if (positions.length >= partitionCount) return
+    await this.reader.requireSameTopic()
+    options.warn(
+      `read ${positions.length} of the ${partitionCount} partitions to their end, because other members of group ${this.#groupId} have the rest`,
+    )
+  }
+
+  async #close(): Promise<void> {
+    try {
+      await this.#consumer.close()
+    } catch (cause) {
+      const advice = this.#consumer.positions
+        .filter(({ isUncommitted }) => isUncommitted)
+        .map((position) => this.#commitAdvice(position))
+      const problem = `Offset commit failed: ${(cause as Error).message}, so group ${this.#groupId} may receive printed records again`
+      throw new Error([problem, ...advice].join('\n'), { cause })
+    }
+  }
+
+  #commitAdvice({ partition, offset }: PartitionPosition): string {
+    const command = this.#resetCommand(['--partition', `${partition}`, '--to', `${offset}`])
+    return `To commit partition ${partition} once the group is empty, run: ${command}`
+  }
+
+  #resetCommand(args: readonly string[]): string {
+    const { call, reader } = this
+    const given = CONNECTION_OPTIONS.filter((name) => call.has(name))
+    const connection = given.flatMap((name) => [`--${name}`, call.value(name)!])
+    const target = [this.#groupId, '--topic', reader.options.topic]
+    return `samsa groups reset ${[...target, ...args, ...connection].map(shellQuote).join(' ')}`
+  }
 }

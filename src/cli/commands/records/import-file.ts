@@ -2,7 +2,7 @@ import { Admin } from '../../../admin/admin.js'
 import { fileChunks, namedPathType } from '../../../env/disk/host-files.js'
 import { systemClock } from '../../../env/time/clock.js'
 import type { KafkaOperations } from '../../../operations/kafka-operations.js'
-import { ErrorCode } from '../../../protocol/errors.js'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
 import type { FileContent } from '../../../record-io/read/file-content.js'
 import { type FileOptions, recordFile } from '../../../record-io/read/record-file.js'
 import { partitionedByKey, type RecordSource } from '../../../record-io/read/record-source.js'
@@ -18,7 +18,6 @@ import {
   schemaSerializer,
 } from '../../../record-io/schemas/schema-serializer.js'
 import { serializedSource } from '../../../record-io/schemas/serialized-source.js'
-import { IdempotentProducer } from '../../../record-io/write/idempotent-producer.js'
 import { importCommand, resumeCommand } from '../../../record-io/write/import-command.js'
 import {
   type PreviewRecord,
@@ -30,6 +29,7 @@ import {
   describeTarget,
   type ImportTopic,
   RecordImport,
+  type WriteOptions,
 } from '../../../record-io/write/record-import.js'
 import type { WriteProgress } from '../../../record-io/write/write-progress.js'
 import type { CommandContext, CommandOutput } from '../../context/command.js'
@@ -38,6 +38,7 @@ import { UsageError, withUsageErrors } from '../../parsing/usage.js'
 import { Progress } from '../../terminal/progress.js'
 import { cell, table, timeText } from '../../terminal/table.js'
 import { errorLine } from '../../terminal/terminal.js'
+import { guardedWrite } from './guarded-write.js'
 import { plainValueWarnings } from './subject-warning.js'
 
 /** A pipe cannot be read twice, so it is held in memory. */
@@ -163,11 +164,11 @@ async function previewImport(context: ImportContext, checked: CheckedFile): Prom
 }
 
 async function runImport(context: ImportContext, checked: CheckedFile): Promise<CommandOutput> {
-  const { call, topic, kafka, progress } = context
+  const { call, topic, kafka } = context
   const { input, target } = checked
   const schemaWarnings = await input.registerSchemas(kafka.brokers)
-  if (target.isNew) await kafka.createTopic({ name: topic, partitions: target.partitions })
-  await write(kafka, checked, new Map([[topic, target]]), progress)
+  if (target.isNew) await createTopic(kafka, topic, target.partitions)
+  await write(context, checked)
   const warnings = [
     ...checked.warnings,
     ...schemaWarnings,
@@ -196,28 +197,38 @@ async function serializerOf(
   return schemaSerializer(store.schemas, store.formats, schema)
 }
 
-async function write(
-  { brokers }: KafkaOperations,
-  { input, written }: CheckedFile,
-  topics: ReadonlyMap<string, ImportTopic>,
-  progress: Progress,
+async function createTopic(
+  kafka: KafkaOperations,
+  name: string,
+  partitions: number,
 ): Promise<void> {
-  const producer = await brokers.withRetries(() =>
-    IdempotentProducer.create(new Admin(() => brokers)),
-  )
+  try {
+    await kafka.createTopic({ name, partitions })
+  } catch (error) {
+    // The request is repeated if its response is lost.
+    const exists = error instanceof KafkaError && error.code === ErrorCode.TOPIC_ALREADY_EXISTS
+    if (!exists || (await kafka.partitionCount(name)) !== partitions) throw error
+  }
+}
+
+async function write(
+  context: ImportContext,
+  { input, target, written }: CheckedFile,
+): Promise<void> {
+  const { call, topic, kafka, progress } = context
   const status = (): string => `imported ${written.total} of ${input.count} records`
-  await input.reportingProgress(
-    () =>
-      input.write({
-        brokers,
-        topics,
-        progress: written,
-        nowMs: () => systemClock.now(),
-        identify: (...batch) => producer.identify(...batch),
-        onWritten: () => progress.update(status()),
-      }),
-    resumeCommand,
-  )
+  await guardedWrite(call, [topic], (producer, guard) => {
+    const options: WriteOptions = {
+      brokers: kafka.brokers,
+      topics: new Map([[topic, target]]),
+      progress: written,
+      nowMs: () => call.clock.now(),
+      identify: (...batch) => producer.identify(...batch),
+      guard,
+      onWritten: () => progress.update(status()),
+    }
+    return input.reportingProgress(() => input.write(options), resumeCommand)
+  })
   progress.finish(status())
 }
 
@@ -311,9 +322,12 @@ async function planTopic(
   name: string,
   input: RecordImport,
 ): Promise<PlannedTopic> {
-  const [found] = await brokers.topics([name])
-  if (found!.errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
-    return describeTarget(brokers, name)
+  try {
+    return await describeTarget(brokers, name)
+  } catch (error) {
+    const isNew = error instanceof KafkaError && error.code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+    if (!isNew) throw error
+  }
   const summary = input.summaries.get(name)
   const partitions = summary?.exportedPartitions(name)
   const planned = await new Admin(() => brokers).validateTopic({

@@ -8,6 +8,7 @@ import {
 } from '../../../record-io/schemas/schema-serializer.js'
 import type { RecordSeed } from '../../../record-io/values/record-seed.js'
 import { isPlainValue } from '../../../schema-registry/decoding/framing.js'
+import { addToMessage } from '../../../util/error-message.js'
 import { counted } from '../../../util/format.js'
 import type { CommandContext, CommandOutput } from '../../context/command.js'
 import { ControlApiError } from '../../context/control-client.js'
@@ -15,6 +16,7 @@ import { openSchemaStore, type SchemaStore } from '../../context/schema-store.js
 import { parseKeyValue, UsageError } from '../../parsing/usage.js'
 import { cell } from '../../terminal/table.js'
 import { notifyRepeated } from '../common/common-options.js'
+import { ProducedLines } from './produced-lines.js'
 import { inputBatches, lineSplitter } from './record-input.js'
 import { notifyKcatPartitioner } from './spelling-notices.js'
 import { plainValueWarnings } from './subject-warning.js'
@@ -34,7 +36,6 @@ interface WrittenRange {
 
 /** Produces records to a topic, and collects the facts for the confirmation. */
 class ReportingProducer {
-  produced = 0
   #tombstones = 0
   #createdTopic = false
   /** By partition. The control API reports no offsets. */
@@ -43,26 +44,47 @@ class ReportingProducer {
   constructor(
     private readonly operations: Operations,
     private readonly topic: string,
+    private readonly written: ProducedLines,
   ) {}
 
-  async write(records: readonly RecordSeed[]): Promise<void> {
-    const { operations, topic } = this
-    if (this.produced === 0) this.#createdTopic = await this.#isTopicMissing()
-    if (operations instanceof KafkaOperations) {
-      for (const { partition, offset, count } of await operations.produceBatches(topic, records)) {
-        const firstOffset = this.#ranges.get(partition)?.firstOffset ?? offset
-        this.#ranges.set(partition, { partition, firstOffset, lastOffset: offset + count - 1 })
+  /** @param lines the number of each record in the input */
+  async write(records: readonly RecordSeed[], lines: readonly number[]): Promise<void> {
+    const { operations, topic, written } = this
+    if (written.count === 0) this.#createdTopic = await this.#isTopicMissing()
+    try {
+      if (operations instanceof KafkaOperations) {
+        await this.#produceBatches(operations, records, lines)
+      } else {
+        await operations.produce(topic, records)
+        written.add(lines)
       }
-    } else {
-      await operations.produce(topic, records)
+    } catch (error) {
+      if (!(error instanceof Error)) throw error
+      if (operations instanceof KafkaOperations) error.message += written.describeFailure(error)
+      else if (written.count > 0) addToMessage(error, `; before this request, ${written.summary}`)
+      throw error
     }
-    this.produced += records.length
     this.#tombstones += records.filter(({ value }) => value === null).length
+  }
+
+  async #produceBatches(
+    kafka: KafkaOperations,
+    records: readonly RecordSeed[],
+    lines: readonly number[],
+  ): Promise<void> {
+    const batches = await kafka.produceBatches(this.topic, records, (partition, batch, send) => {
+      const target = `${this.topic}-${partition}`
+      return this.written.track({ target, lines: batch.map(({ index }) => lines[index]!) }, send())
+    })
+    for (const { partition, offset, count } of batches) {
+      const firstOffset = this.#ranges.get(partition)?.firstOffset ?? offset
+      this.#ranges.set(partition, { partition, firstOffset, lastOffset: offset + count - 1 })
+    }
   }
 
   get json(): { produced: number; createdTopic: boolean; partitions: WrittenRange[] } {
     const partitions = [...this.#ranges.values()].sort((a, b) => a.partition - b.partition)
-    return { produced: this.produced, createdTopic: this.#createdTopic, partitions }
+    return { produced: this.written.count, createdTopic: this.#createdTopic, partitions }
   }
 
   get sentence(): string {
@@ -81,7 +103,7 @@ class ReportingProducer {
     const { operations, topic } = this
     if (operations instanceof KafkaOperations) {
       const { brokers } = operations
-      const [found] = await brokers.withRetries(() => brokers.topics([topic]))
+      const [found] = await brokers.withFailover(() => brokers.topics([topic]))
       return found!.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
     }
     return operations.topic(topic).then(
@@ -150,16 +172,20 @@ async function produce(
     const serialized = await serializeValues(parts.map(({ value }) => value))
     return serialized.map((value, i) => ({ key: keys[i] ?? null, value, headers: [] }))
   }
-  const producer = new ReportingProducer(await call.operations(), topic!)
+  const unit = values.length > 0 ? 'value' : 'line'
+  const written = new ProducedLines(unit, call.value('resume'))
+  const producer = new ReportingProducer(await call.operations(), topic!, written)
   let hasPlainValues = false
+  let lineCount = 0
   for await (const batch of inputBatches(call)) {
-    const { produced } = producer
-    const records = await convert(batch).catch((error) => {
+    const first = lineCount
+    lineCount += batch.length
+    const lines = batch.map((_, i) => first + i).filter((line) => !written.has(line))
+    if (lines.length === 0) continue
+    const records = await convert(lines.map((line) => batch[line - first]!)).catch((error) => {
       if (!(error instanceof InvalidValueError)) throw error
-      const place = `${values.length > 0 ? 'value' : 'line'} ${produced + error.index + 1}`
-      const written =
-        produced === 0 ? 'nothing was produced' : `lines 1 to ${produced} were produced`
-      throw new Error(`${place}: ${error.message}; ${written}`, { cause: error })
+      const place = `${unit} ${lines[error.index]! + 1}`
+      throw new Error(`${place}: ${error.message}; ${written.summary}`, { cause: error })
     })
     await producer.write(
       records.map(({ key, value }) => ({
@@ -167,9 +193,11 @@ async function produce(
         value: value && exactValue(value),
         ...common,
       })),
+      lines,
     )
     hasPlainValues ||= records.some(isPlainValue)
   }
+  if (written.exceeds(lineCount)) throw new Error('the resume token belongs to a longer input')
   const warnings = hasPlainValues ? await plainValueWarnings(call, topic!) : []
   for (const warning of warnings) call.notify(`warning: ${warning}`)
   return producer

@@ -1,6 +1,4 @@
-import { END, FIRST, offsetIn, offsetsOf, type Position } from '../../../admin/position.js'
-import type { ClusterClient } from '../../../client/cluster-client.js'
-import { partitionsOf } from '../../../client/metadata.js'
+import { END, FIRST, type Position } from '../../../admin/position.js'
 import type { CommandContext } from '../../context/command.js'
 import { UsageError } from '../../parsing/usage.js'
 import { parsePosition } from '../../parsing/values.js'
@@ -54,22 +52,4 @@ function parseFrom(text: string): Partial<RecordRange> {
   if (/^[-+]\d+$/.test(text))
     return { from: text.startsWith('-') ? END : FIRST, shift: Number(text) }
   return { from: parsePosition('from', text), shift: 0 }
-}
-
-/** Returns the first offset of the range by partition. @throws KafkaError */
-export async function startOffsets(
-  brokers: ClusterClient,
-  topic: string,
-  { from, shift }: RecordRange,
-): Promise<ReadonlyMap<number, number>> {
-  const offsets = await offsetsOf(brokers, [topic], from)
-  const limits = shift === 0 ? offsets : await offsetsOf(brokers, [topic], shift < 0 ? FIRST : END)
-  const clamp = shift < 0 ? Math.max : Math.min
-  const partitions = await partitionsOf(brokers, topic)
-  return new Map(
-    partitions.map((partition) => [
-      partition,
-      clamp(offsetIn(offsets, topic, partition) + shift, offsetIn(limits, topic, partition)),
-    ]),
-  )
 }

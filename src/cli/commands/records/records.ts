@@ -2,6 +2,7 @@ import type { CommandForm } from '../../context/command.js'
 import type { Options, Spellings } from '../../parsing/options.js'
 import { TOPIC_ALIASES } from '../common/common-options.js'
 import {
+  corruptOption,
   filterOptions,
   fromOption,
   localSchemaOptions,
@@ -73,6 +74,10 @@ const produce: Omit<CommandForm, 'words' | 'run'> = {
     },
     tombstone: { help: 'Produce one null value for --key, or else produce empty values as null' },
     'null-marker': { value: 'TEXT', help: 'Read this text as a null key or value' },
+    resume: {
+      value: 'TOKEN',
+      help: 'Continue after a failed write, with the token from its error',
+    },
     ...subjectOptions('value'),
     ...subjectOptions('key'),
     'schema-registry': registryOption,
@@ -112,6 +117,7 @@ export const recordCommands: readonly CommandForm[] = [
       all: { help: 'Show all records, without a limit' },
       follow: { help: 'Print new records until Ctrl-C; with --json, one per line' },
       ...contentOptions,
+      'on-corrupt': corruptOption('read'),
     },
     aliases: { ...READ_ALIASES, '-e, --exit': '--until=latest' },
     hints: {
@@ -150,6 +156,7 @@ export const recordCommands: readonly CommandForm[] = [
       follow: { help: 'Wait for new records also after --last' },
       group: { value: 'GROUP', help: 'Join this consumer group, resume at its offsets and commit' },
       ...contentOptions,
+      'on-corrupt': corruptOption('fail'),
     },
     aliases: {
       ...READ_ALIASES,
@@ -189,6 +196,7 @@ export const recordCommands: readonly CommandForm[] = [
       ...filterOptions,
       'schema-registry': registryOption,
       ...localSchemaOptions,
+      'on-corrupt': corruptOption('fail'),
     },
     run: async (call) => (await import('./resend-records.js')).resendRecords(call),
   },

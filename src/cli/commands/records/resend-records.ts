@@ -1,51 +1,52 @@
-import { Admin } from '../../../admin/admin.js'
-import { systemClock } from '../../../env/time/clock.js'
-import { partitionOffsets } from '../../../observe/inspect/offsets.js'
-import { IdempotentProducer } from '../../../record-io/write/idempotent-producer.js'
+import { FIRST } from '../../../admin/position.js'
 import { resumeCommand } from '../../../record-io/write/import-command.js'
 import { NoOriginError, RecordResend } from '../../../record-io/write/record-resend.js'
+import { selectionOf } from '../../../record-io/write/resend-token.js'
 import type { CommandContext, CommandOutput } from '../../context/command.js'
 import { UsageError } from '../../parsing/usage.js'
 import { cell } from '../../terminal/table.js'
 import { localSchemaOptions } from '../common/record-options.js'
-import type { RecordPrinter } from './record-printer.js'
-import { FILTER_OPTIONS, selectRecords } from './record-reader.js'
+import { guardedWrite } from './guarded-write.js'
+import { parseRange, type RecordRange } from './record-range.js'
+import { selectRecords, type TopicRanges } from './record-reader.js'
+import { FILTER_OPTIONS } from './record-selector.js'
+import { openReader, openTransactionsIn, resolveRanges } from './topic-ranges.js'
 
 /** Runs `samsa resend`. */
 export async function resendRecords(call: CommandContext): Promise<CommandOutput> {
   checkOptions(call)
   const { brokers } = await call.kafka()
-  const warnings = await openTransactionWarnings(call)
-  const resend = new RecordResend(call.args[0]!)
-  const collector: RecordPrinter = {
-    add: async (records) => {
-      for (const { model, data } of records) resend.add(model.partition, model.offset, data)
-    },
-    finish: async () => ({ json: undefined, lines: [] }),
+  const warnings: string[] = []
+  const warn = (warning: string): void => {
+    warnings.push(warning)
+    call.notify(`warning: ${warning}`)
   }
-  await selectRecords(call, collector, true, (warning) => warnings.push(warning))
+  const range = parseRange(call)
+  const resend = new RecordResend(call.args[0]!)
+  await selectRecords(call, await openSource(call, range, warn), async (records) => {
+    for (const { model, data } of records) resend.add(model.partition, model.offset, data)
+  })
   const plan = await resend
     .plan({
       brokers,
       to: call.value('to'),
       resume: call.value('resume'),
-      nowMs: () => systemClock.now(),
+      canSelectionMove: canSelectionMove(call, range),
+      nowMs: () => call.clock.now(),
     })
     .catch((error: unknown) => {
       if (!(error instanceof NoOriginError)) throw error
       throw new UsageError(`${error.message}: specify the target with --to TOPIC`)
     })
-  warnings.push(...plan.warnings)
-  for (const warning of warnings) call.notify(`warning: ${warning}`)
+  plan.warnings.forEach(warn)
+  const { targets } = plan
   const isDryRun = call.has('dry-run')
   if (!isDryRun) {
-    const admin = new Admin(() => brokers)
-    await plan.write(
-      await brokers.withRetries(() => IdempotentProducer.create(admin)),
-      resumeCommand,
+    const topics = targets.map(({ topic }) => topic)
+    await guardedWrite(call, topics, (producer, guard) =>
+      plan.write(producer, resumeCommand, guard),
     )
   }
-  const { targets } = plan
   const total = targets.reduce((sum, { count }) => sum + count, 0)
   const verb = isDryRun ? 'would resend' : 'resent'
   const lines = targets.map(({ topic, count }) => `${verb} ${count} to ${cell(topic)}`)
@@ -64,16 +65,43 @@ function checkOptions(call: CommandContext): void {
   throw new UsageError(`--${unused} requires a filter, because the stored bytes are resent`)
 }
 
-async function openTransactionWarnings(call: CommandContext): Promise<string[]> {
-  const topic = call.args[0]!
-  const { brokers } = await call.kafka()
-  const chosen = call.integer('partition')
-  const { partitions } = await brokers.topicWithLeaders(topic, chosen)
-  const indexes = chosen === undefined ? [...partitions.keys()] : [chosen]
-  const offsets = await partitionOffsets(brokers, new Map([[topic, indexes]]))
-  return indexes.flatMap((partition) => {
-    const { lastStableOffset = 0, highWatermark = 0 } = offsets.get(topic, partition) ?? {}
-    if (lastStableOffset >= highWatermark) return []
-    return `The selection from ${topic}-${partition} stops at offset ${lastStableOffset}, where a transaction is open`
+const canStartMove = ({ from, shift }: RecordRange): boolean =>
+  shift !== 0 || (from !== FIRST && !('offset' in from))
+
+/** Whether the options could select other records after some time, or after the topic has changed. */
+function canSelectionMove(call: CommandContext, range: RecordRange): boolean {
+  const canEndMove = range.until !== undefined && !('offset' in range.until)
+  return call.has('last') || call.has('max') || canStartMove(range) || canEndMove
+}
+
+/** Resolves the ranges to read. Those of a resume token replace the options that can move. */
+async function openSource(
+  call: CommandContext,
+  range: RecordRange,
+  warn: (warning: string) => void,
+): Promise<TopicRanges> {
+  const reader = await openReader(call, range, { warn })
+  const ranges = await resolveRanges(reader, range)
+  const selection = selectionOf(call.value('resume'))
+  if (selection === undefined) {
+    for (const stop of openTransactionsIn(ranges)) warn(`The selection from ${stop}`)
+    if (call.has('resume') && canSelectionMove(call, range)) {
+      warn(
+        'The resume token does not list the offsets of the first attempt. If the options now select other records, some of that attempt are not resent',
+      )
+    }
+    return { reader, ranges }
+  }
+  const { from } = range
+  const firstOffset = 'offset' in from ? from.offset : 0
+  const fixed = ranges.flatMap((each) => {
+    const selected = selection.find(({ partition }) => partition === each.partition)
+    if (selected === undefined) return []
+    return {
+      ...each,
+      from: Math.max(selected.from, firstOffset),
+      to: Math.min(selected.to, each.to),
+    }
   })
+  return { reader, ranges: fixed }
 }

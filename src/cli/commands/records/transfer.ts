@@ -1,6 +1,7 @@
 import type { CommandForm } from '../../context/command.js'
 import type { OptionSyntax } from '../../parsing/parser.js'
 import {
+  corruptOption,
   filterOptions,
   fromOption,
   localSchemaOptions,
@@ -31,6 +32,7 @@ export const transferCommands: readonly CommandForm[] = [
         help: 'Look up schemas in this registry (default: the _schemas topic)',
       },
       'skip-schemas': { help: 'Do not include schemas' },
+      'on-corrupt': corruptOption('fail'),
     },
     run: async (call) => (await import('./export-topic.js')).exportTopic(call),
   },

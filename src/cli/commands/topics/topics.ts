@@ -158,6 +158,12 @@ async function forEachTopic(
 
 async function describeTopic(call: CommandContext): Promise<CommandOutput> {
   const topic = await (await call.operations()).topic(call.args[0]!)
+  if ('configsDenied' in topic) {
+    call.notify(
+      `warning: the configs of topic ${topic.name} are omitted, because the DescribeConfigs permission is missing`,
+    )
+    return topicOutput(topic)
+  }
   if (!call.has('all-configs')) return topicOutput(topic)
   const { client } = (await call.kafka()).brokers
   const all = await describeConfigs(client, ConfigResourceType.TOPIC, topic.name)

@@ -1,15 +1,13 @@
+import type { Isolation } from '../../../client/consumer/fetch.js'
+import { damageError, type OnDamage } from '../../../client/consumer/fetched-records.js'
+import type { Delivery } from '../../../client/consumer/fetcher.js'
+import type { GroupSettings } from '../../../client/consumer/group-member.js'
+import { type ConsumerSettings, TopicConsumer } from '../../../client/consumer/topic-consumer.js'
 import { EARLIEST, LATEST } from '../../../client/list-offsets.js'
 import { systemRandom } from '../../../env/random.js'
 import { systemClock } from '../../../env/time/clock.js'
-import { FetchedRecords } from '../../../observe/inspect/records.js'
 import { KafkaError } from '../../../protocol/errors.js'
-import {
-  MAGIC_V2,
-  magic,
-  partitionLeaderEpoch,
-  TimestampType,
-  timestampType,
-} from '../../../protocol/records/index.js'
+import { TimestampType, timestampType } from '../../../protocol/records/index.js'
 import { partitionName } from '../../../protocol/topic-partition.js'
 import {
   booleanProperty,
@@ -28,11 +26,10 @@ import {
   type ToolOptions,
 } from '../options.js'
 import type { Tool, ToolCall } from '../tool.js'
-import { type ConsumerSettings, type Fetched, TopicConsumer } from './consumer.js'
 import { createFormatter, type Formatter } from './formatter.js'
-import { GroupMember, type GroupSettings } from './group-member.js'
 
 const ISOLATION_LEVELS = ['read_uncommitted', 'read_committed']
+const METADATA_MAX_AGE_MS = 3000
 const BY_DURATION = 'by_duration:'
 /** The number of bytes of records after which the output is written. */
 const FLUSH_BYTES = 64 * 1024
@@ -75,6 +72,7 @@ export const consoleConsumerTool: Tool = {
       'group.instance.id',
       'auto.offset.reset',
       'isolation.level',
+      'check.crcs',
       'enable.auto.commit',
       'auto.commit.interval.ms',
       'session.timeout.ms',
@@ -87,16 +85,12 @@ export const consoleConsumerTool: Tool = {
   },
   async run(call) {
     const settings = settingsOf(call)
-    const groupSettings = groupSettingsOf(call)
+    const group = groupSettingsOf(call)
     const timeoutMs = unlessNegative(call.options.integer('timeout-ms', Number.NEGATIVE_INFINITY))
     const printer = new RecordPrinter(call, await createFormatter(call))
     let consumer: TopicConsumer | undefined
     try {
       const { brokers } = await call.kafka(timeoutMs)
-      const group = groupSettings && {
-        id: groupSettings.groupId,
-        member: new GroupMember(brokers, (await call.separateKafka()).brokers, groupSettings),
-      }
       consumer = new TopicConsumer(brokers, { ...settings, group })
       await consume(call, consumer, printer, timeoutMs)
     } catch (error) {
@@ -104,7 +98,7 @@ export const consoleConsumerTool: Tool = {
       if (!(error instanceof KafkaError)) throw error
       call.printStderr(`Error processing message, terminating consumer process: ${error.message}`)
     } finally {
-      await consumer?.close()
+      await consumer?.close().catch((error) => call.warn(`Offset commit failed: ${error.message}`))
       call.printStderr(`Processed a total of ${printer.count} messages`)
     }
   },
@@ -130,12 +124,14 @@ async function consume(
   let deadlineMs = systemClock.monotonicMs() + timeoutMs
   while (!isStopped && !printer.isDone) {
     const timer = systemClock.after(deadlineMs - systemClock.monotonicMs(), () => interrupt())
-    const fetched = await new Promise<readonly Fetched[] | undefined>((resolve, reject) => {
+    const fetched = await new Promise<readonly Delivery[] | undefined>((resolve, reject) => {
       interrupt = () => resolve(undefined)
       consumer.poll().then(resolve, reject)
     }).finally(() => timer.cancel())
     const before = printer.count
-    for (const each of fetched ?? []) if (!isStopped) await printer.print(each)
+    for (const each of fetched ?? []) {
+      if (!isStopped && !consumer.isRebalancing) await printer.print(each)
+    }
     if (printer.count > before) deadlineMs = systemClock.monotonicMs() + timeoutMs
     else if (!isStopped && (fetched === undefined || systemClock.monotonicMs() >= deadlineMs)) {
       call.printStderr(`TimeoutException: no record arrived within ${timeoutMs} ms`)
@@ -161,28 +157,22 @@ class RecordPrinter {
     return this.#isClosed || this.count >= this.#max
   }
 
-  async print([position, data]: Fetched): Promise<void> {
+  async print({ position, records }: Delivery): Promise<void> {
     if (this.isDone) return
-    if (magic(data.records!, 0) < MAGIC_V2) {
-      throw new ToolError(
-        `${partitionName(position)} has records from before Kafka 0.11, which this tool cannot read`,
-      )
-    }
-    const records = new FetchedRecords(data, position.offset!)
     const output: Buffer[] = []
     let { offset, leaderEpoch } = position
     let bytes = 0
     const flush = async (): Promise<void> => {
       bytes = 0
       this.#isClosed ||= !(await this.call.write(Buffer.concat(output.splice(0))))
-      if (!this.#isClosed) Object.assign(position, { offset, leaderEpoch })
+      if (!this.#isClosed) position.moveTo(offset!, leaderEpoch)
     }
     try {
       for (const [batch, at, record] of records) {
         const isAppendTime = timestampType(batch, at) === TimestampType.LOG_APPEND_TIME
         this.count++
         offset = record.offset + 1
-        leaderEpoch = partitionLeaderEpoch(batch, at)
+        leaderEpoch = records.leaderEpoch
         try {
           await this.format({ ...record, partition: position.partition, isAppendTime }, output)
         } catch (error) {
@@ -194,7 +184,8 @@ class RecordPrinter {
         if (bytes >= FLUSH_BYTES) await flush()
         if (this.isDone) return
       }
-      offset = Math.max(offset!, records.nextOffset)
+      offset = records.nextOffset
+      leaderEpoch = records.leaderEpoch
     } finally {
       await flush()
     }
@@ -210,24 +201,35 @@ function settingsOf(call: ToolCall): Omit<ConsumerSettings, 'group'> {
   if (options.has('isolation-level')) {
     properties.set('isolation.level', options.required('isolation-level'))
   }
-  const commits = booleanProperty(properties, 'enable.auto.commit', true)
+  const only = partitionOf(options)
   return {
     topics: options.value('topic') ?? javaRegex(options.required('include'), true),
     includesInternalTopics: !booleanProperty(properties, 'exclude.internal.topics', true),
     mayCreateTopic: booleanProperty(properties, 'allow.auto.create.topics', true),
-    only: partitionOf(options),
+    partition: only?.partition,
+    starts: only && new Map([[only.partition, only.start]]),
     resetTo: resetOf(properties, options.has('from-beginning')),
-    isolationLevel: ISOLATION_LEVELS.indexOf(
-      choiceProperty(properties, 'isolation.level', ISOLATION_LEVELS),
-    ),
-    commitIntervalMs: commits
-      ? integerProperty(properties, 'auto.commit.interval.ms', 5000)
-      : undefined,
+    isolation: choiceProperty(properties, 'isolation.level', ISOLATION_LEVELS) as Isolation,
+    onDamage: damagePolicy(booleanProperty(properties, 'check.crcs', true)),
+    retriesForever: true,
+    metadataMaxAgeMs: METADATA_MAX_AGE_MS,
     warn,
   }
 }
 
-function partitionOf(options: ToolOptions): ConsumerSettings['only'] {
+function damagePolicy(checksCrcs: boolean): OnDamage {
+  return (damage) => {
+    if (damage.kind === 'old format') {
+      throw new ToolError(
+        `${partitionName(damage)} has records from before Kafka 0.11, which this tool cannot read`,
+      )
+    }
+    if (!checksCrcs) return 'read'
+    throw damageError(damage, '. To read it anyway, add --command-property check.crcs=false')
+  }
+}
+
+function partitionOf(options: ToolOptions): { partition: number; start: bigint } | undefined {
   const partition = options.integer('partition')
   if (partition === undefined) {
     if (!options.has('offset')) return undefined
@@ -291,5 +293,8 @@ function groupSettingsOf({ options, properties }: ToolCall): GroupSettings | und
     sessionTimeoutMs: integerProperty(properties, 'session.timeout.ms', 45_000),
     rebalanceTimeoutMs: integerProperty(properties, 'max.poll.interval.ms', 300_000),
     heartbeatIntervalMs: integerProperty(properties, 'heartbeat.interval.ms', 3000),
+    commitIntervalMs: booleanProperty(properties, 'enable.auto.commit', true)
+      ? integerProperty(properties, 'auto.commit.interval.ms', 5000)
+      : undefined,
   }
 }

@@ -1,5 +1,6 @@
 // Explains members that have left their group or disconnected.
 
+import { fetchPartition } from '../../../client/consumer/fetch.js'
 import { KafkaError } from '../../../protocol/errors.js'
 import {
   batchesOf,
@@ -13,7 +14,6 @@ import { partitionName } from '../../../protocol/topic-partition.js'
 import { formatDuration } from '../../../util/format.js'
 import { NEVER } from '../../history/connection-history.js'
 import type { MemberHistory } from '../../history/member-history.js'
-import { fetchPartition } from '../../inspect/records.js'
 import { ago, type ConsumedPartition, type Evidence, PROBLEM_MS, recordAt } from '../evidence.js'
 import { about, type Finding, finding, groupSubject, type SubjectFinding } from '../finding.js'
 import { endOf, isOpen, type Reader } from '../history-view.js'
@@ -158,11 +158,8 @@ async function newCodec(
     const leader = brokers.leader(topic, partition)
     const { records } = await fetchPartition(
       leader,
-      topic,
-      partition,
-      offset,
-      maxBytes,
-      'read_uncommitted',
+      { topic, partition, offset },
+      { isolation: 'read_uncommitted', maxBytes },
     )
     if (records === null) return []
     return [...batchesOf(records)]

@@ -1,3 +1,4 @@
+import { fetchPartition } from '../../../client/consumer/fetch.js'
 import { partitionForKey } from '../../../client/partitioner.js'
 import { yieldToEventLoop } from '../../../env/time/scheduler.js'
 import { KafkaError } from '../../../protocol/errors.js'
@@ -5,7 +6,6 @@ import { batchesOf, isControl, recordsOf } from '../../../protocol/records/index
 import { crc32 } from '../../../protocol/records/legacy/message.js'
 import { listed } from '../../../util/format.js'
 import { groupBy } from '../../../util/group-by.js'
-import { fetchPartition } from '../../inspect/records.js'
 import { type Evidence, PROBLEM_MS } from '../evidence.js'
 import { about, type Finding, finding, type SubjectFinding } from '../finding.js'
 import { clientName } from '../history-view.js'
@@ -90,11 +90,8 @@ async function latestKeys(
   try {
     const { records } = await fetchPartition(
       brokers.leader(topic, partition),
-      topic,
-      partition,
-      from,
-      MAX_BYTES,
-      'read_uncommitted',
+      { topic, partition, offset: from },
+      { isolation: 'read_uncommitted', maxBytes: MAX_BYTES },
     )
     if (records === null || records.length > MAX_BYTES) return []
     const batches = [...batchesOf(records)].filter((at) => !isControl(records, at))

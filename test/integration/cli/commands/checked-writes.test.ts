@@ -207,7 +207,7 @@ for (const command of ['import', 'resend']) {
 t.test('a batch with an unknown outcome has a token for each case', async (t) => {
   await using broker = await startBroker({ seed: { topics: { orders: { partitions: 3 } } } })
   const args = ['orders', fileOf(t, '{"n":0}\n{"n":1}\n{"n":2}')]
-  await broker.faults.error('Produce', 'REQUEST_TIMED_OUT', { partition: 1, times: 1 }).ready
+  await broker.faults.error('Produce', 'UNKNOWN_SERVER_ERROR', { partition: 1, times: 1 }).ready
   const message = await run(broker, 'import', ...args)
   t.match(message, /end of orders-1 first: the batch that ends with line 2 may also/)
   t.notMatch(message, /\n(?!To )/, 'the terminal would escape another line break after a token')

@@ -8,7 +8,7 @@ import { exportedLine } from '../../../../src/record-io/display/export-lines.js'
 import { parseJsonLines } from '../../../../src/record-io/json/json-lines.js'
 import { produceRecords, TopicWriter } from '../../../../src/record-io/write/produce-records.js'
 import { assertMatch } from '../../../support/assert-match.js'
-import { startKafka, startKafkaCluster } from '../../../support/client/kafka-fixture.js'
+import { readTopic, startKafka, startKafkaCluster } from '../../../support/client/kafka-fixture.js'
 
 t.test('describes and alters topics', async (t) => {
   const { kafka } = await startKafkaCluster(t, { brokers: 2 })
@@ -84,7 +84,7 @@ t.test('export and import preserve records byte for byte', async (t) => {
   t.strictSame(produced, [{ partition: 0, offset: 0, count: 6 }])
   t.strictSame(await lines('to'), exported)
 
-  const printed = JSON.stringify((await kafka.records('from', { max: 3 })).records[2])
+  const printed = JSON.stringify((await readTopic(kafka, 'from'))[2])
   assertMatch(t, parse(printed), [{ key: Buffer.of(0xff), timestamp: 1002 }])
   t.throws(() => parse('{"value":1}\n{"valeu":1}', 7), { message: /^line 8: .*valeu/ })
 })

@@ -1,0 +1,71 @@
+import type { OffsetRange } from '../../../client/consumer/fetched-records.js'
+import type { Visit } from '../../../client/consumer/partition-scan.js'
+import type { TopicReader } from '../../../client/consumer/topic-reader.js'
+import { recordView } from '../../../observe/inspect/record-view.js'
+import { type RecordModel, recordModel } from '../../../operations/models.js'
+import type { DecodedRecord } from './record-decoder.js'
+import type { RecordSelector } from './record-selector.js'
+
+/** Maximum number of offsets per step when reading backwards. */
+const MAX_STEP = 50_000
+
+/** Returns the newest selected records in timestamp order. @throws KafkaError */
+export async function lastRecords(
+  reader: TopicReader,
+  ranges: readonly OffsetRange[],
+  selector: RecordSelector,
+  count: number,
+): Promise<readonly DecodedRecord[]> {
+  let records: readonly DecodedRecord[] = []
+  for (const range of ranges) {
+    records = mergeNewest(records, await readBackward(reader, range, selector, count), count)
+  }
+  return records
+}
+
+/** Reads growing ranges from the end, because filters, compaction and transactions leave gaps. */
+async function readBackward(
+  reader: TopicReader,
+  { topic, partition, from: start, to: end }: OffsetRange,
+  { select, mayMatch }: RecordSelector,
+  count: number,
+): Promise<readonly DecodedRecord[]> {
+  let newest: readonly DecodedRecord[] = []
+  let [to, step] = [end, Math.min(count, MAX_STEP)]
+  while (newest.length < count && to > start) {
+    const from = Math.max(start, to - step)
+    const pending: RecordModel[] = []
+    let found: readonly DecodedRecord[] = []
+    const visit: Visit = (batch, at, record) => {
+      if (mayMatch(record)) {
+        pending.push(recordModel(recordView(topic, partition, batch, at, record)))
+      }
+      return true
+    }
+    const flush = async (): Promise<void> => {
+      for await (const chunk of select(pending.splice(0))) {
+        found = found.concat(chunk).slice(newest.length - count)
+      }
+    }
+    await reader.read({ topic, partition, from, to }, visit, flush)
+    newest = found.concat(newest)
+    to = from
+    step = Math.min(4 * step, MAX_STEP)
+  }
+  return newest
+}
+
+/** Merges the ends of two lists by timestamp, and keeps the order within each. */
+function mergeNewest(
+  a: readonly DecodedRecord[],
+  b: readonly DecodedRecord[],
+  count: number,
+): readonly DecodedRecord[] {
+  const merged: DecodedRecord[] = []
+  let [i, j] = [a.length - 1, b.length - 1]
+  while (merged.length < count && (i >= 0 || j >= 0)) {
+    const takesA = j < 0 || (i >= 0 && a[i]!.model.timestampMs > b[j]!.model.timestampMs)
+    merged.push(takesA ? a[i--]! : b[j--]!)
+  }
+  return merged.reverse()
+}

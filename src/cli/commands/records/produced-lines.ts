@@ -1,0 +1,112 @@
+import { deflateRawSync, inflateRawSync } from 'node:zlib'
+import { failureReport, isRejection } from '../../../record-io/write/failure-report.js'
+import { resumeCommand } from '../../../record-io/write/import-command.js'
+import { UsageError } from '../../parsing/usage.js'
+
+/** The number of leading lines, and a compressed list with one flag for each later line. */
+const TOKEN = /^(\d{1,15})(?:\.([\w-]+))?$/
+/** The flags cover one chunk of the input, which has far fewer lines. */
+const MAX_FLAGS = 2 ** 22
+
+/** A batch, with the zero-based numbers of its lines. */
+export interface LineBatch {
+  /** The partition's name. */
+  readonly target: string
+  readonly lines: readonly number[]
+}
+
+/**
+ * The lines of its input that `samsa produce` has written. Unlike an import, it cannot derive them from a
+ * count per partition, because the partition of a line without a key depends on how the input arrives.
+ */
+export class ProducedLines {
+  /** The number of acknowledged records, without those of earlier attempts. */
+  count = 0
+  /** The number of leading lines that are all written. */
+  #prefix = 0
+  readonly #later = new Set<number>()
+  /** The last written line, by target. */
+  readonly #last = new Map<string, number>()
+  #inFlight: LineBatch | undefined
+
+  /** @param token from the error of an earlier attempt @throws UsageError */
+  constructor(
+    private readonly unit: 'line' | 'value',
+    token: string | undefined,
+  ) {
+    if (token === undefined) return
+    const [, prefix, later] = TOKEN.exec(token) ?? []
+    if (prefix === undefined) throw invalidToken()
+    this.#prefix = Number(prefix)
+    const flags = later === undefined ? [] : flagsOf(later)
+    for (const [i, flag] of flags.entries()) if (flag) this.#later.add(this.#prefix + i)
+  }
+
+  /** Describes the written lines at the end of a chunk of the input. */
+  get summary(): string {
+    if (this.#later.size > 0)
+      return `some later lines were produced too, so ${resumeCommand(this.#token([]))}`
+    return this.#prefix === 0 ? 'nothing was produced' : `lines 1 to ${this.#prefix} were produced`
+  }
+
+  /** Whether lines are written that an input of this length does not have. */
+  exceeds(lineCount: number): boolean {
+    return this.#prefix > lineCount || this.#later.size > 0
+  }
+
+  has(line: number): boolean {
+    return line < this.#prefix || this.#later.has(line)
+  }
+
+  /** Records the outcome of sending a batch. */
+  async track<T>(batch: LineBatch, sending: Promise<T>): Promise<T> {
+    this.#inFlight = batch
+    const result = await sending
+    this.#inFlight = undefined
+    this.#last.set(batch.target, batch.lines.at(-1)!)
+    this.add(batch.lines)
+    return result
+  }
+
+  add(lines: readonly number[]): void {
+    this.count += lines.length
+    for (const line of lines) this.#later.add(line)
+    while (this.#later.delete(this.#prefix)) this.#prefix++
+  }
+
+  /** Returns the text to append to an error. It is empty if certainly nothing was written. */
+  describeFailure(error: Error): string {
+    const unknown = isRejection(error) ? undefined : this.#inFlight
+    if (this.count === 0 && unknown === undefined) return ''
+    const place = (line: number): string => `${this.unit} ${line + 1}`
+    return failureReport({
+      amount: `${this.count} of the`,
+      written: [...this.#last].map(([target, line]) => `${target} up to ${place(line)}`),
+      resume: resumeCommand(this.#token([])),
+      unknown: unknown && {
+        target: unknown.target,
+        lastPlace: place(unknown.lines.at(-1)!),
+        resume: resumeCommand(this.#token(unknown.lines)),
+      },
+    })
+  }
+
+  #token(moreLines: readonly number[]): string {
+    const later = [...this.#later, ...moreLines].map((line) => line - this.#prefix)
+    if (later.length === 0) return `${this.#prefix}`
+    const flags = Buffer.alloc(1 + later.reduce((a, b) => Math.max(a, b)))
+    for (const index of later) flags[index] = 1
+    return `${this.#prefix}.${deflateRawSync(flags).toString('base64url')}`
+  }
+}
+
+function flagsOf(text: string): Buffer {
+  try {
+    return inflateRawSync(Buffer.from(text, 'base64url'), { maxOutputLength: MAX_FLAGS })
+  } catch {
+    throw invalidToken()
+  }
+}
+
+const invalidToken = (): UsageError =>
+  new UsageError('the resume token is invalid: copy it from the error message')

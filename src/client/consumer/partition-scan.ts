@@ -1,0 +1,138 @@
+// The bounded reader of one partition.
+
+import { WorkBudget } from '../../env/time/scheduler.js'
+import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import type { LogRecord } from '../../protocol/records/index.js'
+import { contentBytes } from '../../protocol/records/record.js'
+import { partitionName } from '../../protocol/topic-partition.js'
+import type { Brokers } from '../brokers.js'
+import { EARLIEST, timestampQuery } from '../list-offsets.js'
+import type { RequestClient } from '../node-client.js'
+import { namedError } from '../response-errors.js'
+import { isRetriablePartitionError } from '../retry.js'
+import { fetchPartitions, type Isolation, truncationOffset } from './fetch.js'
+import { FetchedRecords, type OffsetRange, type OnDamage } from './fetched-records.js'
+
+/** The fetch size starts small, because the caller may need only a few records, and then grows. */
+const FIRST_FETCH_BYTES = 64 * 1024
+const MAX_FETCH_BYTES = 8 * 1024 * 1024
+const FETCH_GROWTH = 8
+/** One response can hold a million small records, which the caller should not have to buffer. */
+const RECORDS_PER_PAUSE = 2000
+/** The decompressed bytes after which reading pauses, and yields to the event loop. */
+const BYTES_PER_SLICE = 4 * 1024 * 1024
+/** The approximate size of a record's objects, in addition to its content. */
+export const RECORD_OVERHEAD_BYTES = 400
+
+/** Called for each record and its batch, in offset order. Return false to stop. */
+export type Visit = (batch: Buffer, at: number, record: LogRecord) => boolean
+/** Awaited between fetches and within large responses, for back-pressure. */
+export type Pause = () => Promise<void>
+
+export interface ScanOptions {
+  /** Defaults to `read_committed`. */
+  readonly isolation?: Isolation | undefined
+  /** Makes the scan fail if the topic is recreated or its log is truncated. */
+  readonly topicId?: string
+  readonly maxFetchBytes?: number
+  /** Receives the offsets that were deleted before the scan reached them. */
+  readonly onDeleted?: (range: OffsetRange) => void
+  /** By default, a damaged batch is an error. */
+  readonly onDamage?: OnDamage
+}
+
+/**
+ * Reads a range of offsets, until its end or an empty response. If records are deleted meanwhile, it
+ * continues at the new log start offset. Its methods throw KafkaError.
+ */
+export class PartitionScan {
+  /** The next offset to read. */
+  offset: number
+  #lastEpoch = -1
+  #fetchBytes = FIRST_FETCH_BYTES
+
+  constructor(
+    private readonly brokers: Pick<Brokers, 'leader'>,
+    readonly range: OffsetRange,
+    private readonly options: ScanOptions = {},
+  ) {
+    this.offset = range.from
+  }
+
+  /** Visits the records that a consumer receives. @returns false if the visitor has stopped the scan */
+  async read(visit: Visit, pause?: Pause): Promise<boolean> {
+    const budget = new WorkBudget(BYTES_PER_SLICE)
+    let visited = 0
+    for await (const fetched of this.responses()) {
+      for (const [batch, at, record] of fetched) {
+        if (!visit(batch, at, record)) return false
+        const yielded = budget.spend(contentBytes(record) + RECORD_OVERHEAD_BYTES)
+        if (yielded === undefined && ++visited % RECORDS_PER_PAUSE !== 0) continue
+        await yielded
+        await pause?.()
+      }
+      await pause?.()
+    }
+    return true
+  }
+
+  /** Whether the rest of the range has a record that a consumer receives. */
+  async hasRecord(): Promise<boolean> {
+    return !(await this.read(() => false))
+  }
+
+  /** Yields each response, which the caller must iterate to its end before the next one. */
+  async *responses(): AsyncGenerator<FetchedRecords> {
+    while (this.offset < this.range.to) {
+      const fetched = await this.#fetch()
+      if (fetched === undefined) continue
+      yield fetched
+      if (fetched.nextOffset <= this.offset) return
+      this.offset = fetched.nextOffset
+      this.#lastEpoch = fetched.leaderEpoch
+    }
+  }
+
+  get #leader(): RequestClient {
+    const route = { topicId: this.options.topicId, isRetriable: isRetriablePartitionError }
+    return this.brokers.leader(this.range.topic, this.range.partition, route)
+  }
+
+  /** @returns undefined if the offset has moved past deleted records */
+  async #fetch(): Promise<FetchedRecords | undefined> {
+    const { topic, partition, to } = this.range
+    const { isolation = 'read_committed', maxFetchBytes = MAX_FETCH_BYTES, topicId } = this.options
+    const position = { topic, topicId, partition, offset: this.offset, lastEpoch: this.#lastEpoch }
+    const limits = { isolation, maxBytes: this.#fetchBytes }
+    const fetched = (await fetchPartitions(this.#leader, [position], limits))[0]!
+    this.#fetchBytes = Math.min(this.#fetchBytes * FETCH_GROWTH, maxFetchBytes)
+    if (fetched.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
+      await this.#skipDeleted()
+      return undefined
+    }
+    if (fetched.errorCode !== ErrorCode.NONE) throw this.#error(fetched.errorCode)
+    const truncatedTo = truncationOffset(fetched, this.offset)
+    if (truncatedTo !== undefined) throw truncationError(this.range, truncatedTo)
+    return new FetchedRecords(position, fetched, this.options.onDamage, to)
+  }
+
+  async #skipDeleted(): Promise<void> {
+    const start = (await timestampQuery(EARLIEST)(this.#leader, [this.range]))[0]!
+    if (start.errorCode !== ErrorCode.NONE) throw this.#error(start.errorCode)
+    if (start.offset <= this.offset) throw this.#error(ErrorCode.OFFSET_OUT_OF_RANGE)
+    const to = Math.min(start.offset, this.range.to)
+    this.options.onDeleted?.({ ...this.range, from: this.offset, to })
+    this.offset = to
+    this.#lastEpoch = -1
+  }
+
+  #error(errorCode: number): KafkaError {
+    return namedError(`${partitionName(this.range)} at offset ${this.offset}`, errorCode)
+  }
+}
+
+export const truncationError = (range: OffsetRange, offset: number): KafkaError =>
+  new KafkaError(
+    ErrorCode.OFFSET_OUT_OF_RANGE,
+    `${partitionName(range)} was truncated to offset ${offset} during the read, as after an unclean leader election`,
+  )

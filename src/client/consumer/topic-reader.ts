@@ -1,0 +1,126 @@
+import { pause as sleep } from '../../env/time/clock.js'
+import { baseOffset, HEADER_SIZE } from '../../protocol/records/index.js'
+import type { ClusterClient } from '../cluster-client.js'
+import { LATEST, type Offsets, offsetIn, queryLeaders, timestampQuery } from '../list-offsets.js'
+import { type LedPartition, partitionsIn, type TopicMetadata } from '../metadata.js'
+import { isRetriablePartitionError } from '../retry.js'
+import { fetchPartition, type Isolation, isolationLevelOf } from './fetch.js'
+import { type OffsetRange, type OnDamage, offsetsText } from './fetched-records.js'
+import { PartitionScan, type Pause, truncationError, type Visit } from './partition-scan.js'
+
+/** The limit on consecutive empty responses for offsets that the leader has, and the pause after each. */
+const MAX_EMPTY_RESPONSES = 20
+const EMPTY_BACKOFF_MS = 250
+
+export interface TopicReaderOptions {
+  readonly topic: string
+  /** Undefined selects every partition. */
+  readonly partition: number | undefined
+  readonly isolation: Isolation
+  readonly onDamage: OnDamage
+  /** Receives a message for each range of offsets that a read omits. */
+  readonly warn: (message: string) => void
+}
+
+/**
+ * Reads ranges of a topic on any cluster. A read reaches the end of its range, reports the offsets that it
+ * omits, or throws KafkaError.
+ */
+export class TopicReader {
+  readonly topicId: string
+  readonly partitionCount: number
+  /** The selected partitions, in order. */
+  readonly partitions: readonly number[]
+  #leaders: readonly LedPartition[] | undefined
+
+  private constructor(
+    readonly brokers: ClusterClient,
+    readonly options: TopicReaderOptions,
+    metadata: TopicMetadata,
+  ) {
+    this.topicId = metadata.topicId
+    this.partitionCount = metadata.partitions.length
+    this.#leaders = partitionsIn([metadata]).filter(
+      ({ partition }) => partition === (options.partition ?? partition),
+    )
+    this.partitions = this.#leaders.map(({ partition }) => partition)
+  }
+
+  static async open(brokers: ClusterClient, options: TopicReaderOptions): Promise<TopicReader> {
+    const metadata = await brokers.topicWithLeaders(options.topic, options.partition)
+    return new TopicReader(brokers, options, metadata)
+  }
+
+  /** Runs a {@link timestampQuery} on every selected partition. */
+  offsetsAt(timestamp: bigint, isolation: Isolation = 'read_uncommitted'): Promise<Offsets> {
+    const query = timestampQuery(timestamp, isolationLevelOf(isolation))
+    return this.brokers.withFailover(async () => {
+      const leaders = this.#leaders ?? (await this.#findLeaders())
+      this.#leaders = undefined
+      const offsets = await queryLeaders(this.brokers, leaders, query)
+      this.#leaders = leaders
+      return offsets
+    }, isRetriablePartitionError)
+  }
+
+  /** @throws TopicGoneError if the topic was deleted or recreated, which ListOffsets does not reveal */
+  async requireSameTopic(): Promise<void> {
+    this.#leaders = await this.brokers.withFailover(() => this.#findLeaders())
+  }
+
+  /** Waits for a deleted topic to exist again. @returns whether it has another id then */
+  async awaitRecreation(): Promise<boolean> {
+    const find = () => this.brokers.requireLeaders(this.options.topic)
+    const { topicId } = await this.brokers.withFailover(find, isRetriablePartitionError)
+    return topicId !== this.topicId
+  }
+
+  /**
+   * @param range must end at or before an end offset that {@link offsetsAt} has returned
+   * @returns false if the visitor has stopped the read
+   */
+  async read(range: OffsetRange, visit: Visit, pause?: Pause): Promise<boolean> {
+    const { isolation, onDamage, warn } = this.options
+    const scan = new PartitionScan(this.brokers, range, {
+      topicId: this.topicId,
+      isolation,
+      onDamage,
+      onDeleted: (deleted) => warn(`skipped ${offsetsText(deleted)}, which have been deleted`),
+    })
+    // A new leader, or one that reads from tiered storage, can respond without records for a while.
+    let emptyResponses = 0
+    while (emptyResponses < MAX_EMPTY_RESPONSES) {
+      const { offset } = scan
+      if (!(await scan.read(visit, pause))) return false
+      if (scan.offset >= range.to || (await this.#isRestCompacted(scan))) return true
+      emptyResponses = scan.offset > offset ? 1 : emptyResponses + 1
+      await sleep(this.brokers.clock, EMPTY_BACKOFF_MS)
+    }
+    warn(
+      `skipped ${offsetsText({ ...range, from: scan.offset })}, for which the leader returns no records. Unless compaction has removed them, repeat the command`,
+    )
+    return true
+  }
+
+  /** Whether the next batch starts after the range. @throws KafkaError if the log has become shorter */
+  async #isRestCompacted({ range, offset }: PartitionScan): Promise<boolean> {
+    const { topic, partition } = range
+    // A new leader rejects ListOffsets until it has reached the former high watermark (KIP-207).
+    const end = offsetIn(await this.offsetsAt(LATEST), topic, partition)
+    if (end < range.to) throw truncationError(range, end)
+    const leader = this.brokers.leader(topic, partition)
+    const limits = { isolation: 'read_uncommitted', maxBytes: 1 } as const
+    const position = { topic, topicId: this.topicId, partition, offset }
+    // The next fetch of the scan handles any error.
+    const fetched = await fetchPartition(leader, position, limits).catch(() => undefined)
+    if (!fetched?.records || fetched.records.length < HEADER_SIZE) return false
+    return baseOffset(fetched.records, 0) >= range.to
+  }
+
+  async #findLeaders(): Promise<LedPartition[]> {
+    const { topic, partition } = this.options
+    const metadata = await this.brokers.requireLeaders(topic, partition, this.topicId)
+    const selected = new Set(this.partitions)
+    return partitionsIn([metadata]).filter((each) => selected.has(each.partition))
+  }
+}

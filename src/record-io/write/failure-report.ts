@@ -1,0 +1,56 @@
+import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+
+/** After any other error, the batch or an earlier attempt to send it may have been appended. */
+const REJECTIONS: readonly ErrorCode[] = [
+  ErrorCode.CORRUPT_MESSAGE,
+  ErrorCode.INVALID_RECORD,
+  ErrorCode.INVALID_TIMESTAMP,
+  ErrorCode.MESSAGE_TOO_LARGE,
+  ErrorCode.POLICY_VIOLATION,
+  ErrorCode.RECORD_LIST_TOO_LARGE,
+  ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+]
+
+export const isRejection = (error: Error): boolean =>
+  error instanceof KafkaError && REJECTIONS.includes(error.code)
+
+/** The state of a write that has failed. */
+export interface FailedWrite {
+  /** The number of written records, such as `3 of 8`. */
+  readonly amount: string
+  /** The last written record of each target, such as `orders-0 up to line 5`. */
+  readonly written: readonly string[]
+  /** The instruction for continuing; undefined if the caller accepts no resume token. */
+  readonly resume: string | undefined
+  /** The batch whose outcome is unknown, with the instruction for the case that it was written. */
+  readonly unknown:
+    | { readonly target: string; readonly lastPlace: string; readonly resume: string | undefined }
+    | undefined
+}
+
+/** Returns the text to append to the error. The terminal prints lines that start with "To" as advice. */
+export function failureReport(failure: FailedWrite): string {
+  const { amount, written, unknown } = failure
+  const facts = [` (${amount} records were written before the failure).`]
+  if (written.length > 0) facts.push(`Written: the records for ${written.join('; ')}.`)
+  if (unknown !== undefined) {
+    facts.push(
+      `Check the end of ${unknown.target} first: the batch that ends with ${unknown.lastPlace} may also have been written.`,
+    )
+  }
+  return [facts.join(' '), ...adviceFor(failure)].join('\n')
+}
+
+function adviceFor({ written, resume, unknown }: FailedWrite): string[] {
+  if (resume === undefined) {
+    if (written.length === 0) return []
+    return [
+      'To continue without duplicates, omit the written records, or delete their topics first',
+    ]
+  }
+  if (unknown === undefined) return [`To continue without duplicates, ${resume}`]
+  return [
+    `To continue if that batch is missing, ${resume}`,
+    `To continue if it was written, ${unknown.resume}`,
+  ]
+}
