@@ -100,6 +100,7 @@ const ci = [
     timeoutSeconds: 600,
   },
   { name: 'slow-simulations', weight: 2, files: slowSimulations },
+  { name: 'command-simulation', files: ['simulation/commands'], timeoutSeconds: 1800 },
   { name: 'go', files: ['compat/go'], tools: ['go'], timeoutSeconds: 600 },
   {
     name: 'doctor',
@@ -151,7 +152,7 @@ const ci = [
     name: 'simulation',
     weight: 2,
     files: ['simulation'],
-    without: ['simulation/soak', ...slowSimulations],
+    without: ['simulation/soak', 'simulation/commands', ...slowSimulations],
   },
   { name: 'runner', files: ['runner'] },
   { name: 'slow-storage', files: slowStorage },
@@ -557,6 +558,7 @@ const full = [
     timeoutSeconds: 600,
   },
   { name: 'schemas-kafka', files: ['oracle/schemas'], tools: apacheKafka, timeoutSeconds: 300 },
+  { name: 'commands-kafka', files: ['oracle/data-commands'], tools: apacheKafka, timeoutSeconds: 600 },
   { name: 'init-kafka', files: ['oracle/init'], tools: apacheKafka, timeoutSeconds: 600 },
   {
     name: 'example-project-file',

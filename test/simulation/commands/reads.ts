@@ -1,0 +1,204 @@
+// Runs `export`, `records` or `consume`, and compares the output with the topic.
+
+import { assertInvariant } from '../../support/broken-invariant.js'
+import type { CommandCluster } from './cluster.js'
+import { type CommandProcess, INTERRUPTED, samsa } from './command-process.js'
+import { HARMLESS, OUTAGES, READ_FAULTS, TOPIC_CHANGES } from './disturbances.js'
+import { DisturbedRun, EXACT, REPORTED, RESILIENT } from './disturbed-run.js'
+import { idOf, ModelTopic, randomShape, type WrittenRecord } from './model-topic.js'
+import { type OptionName, randomSelection, type Selection } from './selection.js'
+
+/** The time in which a command must catch up, even with a quota and a slow pipe. */
+const CATCH_UP_MS = 400_000
+const FILTERS: OptionName[] = ['search', 'uncommitted']
+const RANGES: OptionName[] = [...FILTERS, 'partition', 'from']
+
+interface ReadCommand {
+  readonly options: readonly OptionName[]
+  readonly follows?: boolean
+  readonly hasGroup?: boolean
+}
+
+export const READ_COMMANDS: Readonly<Record<string, ReadCommand>> = {
+  'export source': { options: [...RANGES, 'max', 'last'] },
+  'records source --json': { options: [...RANGES, 'until', 'last'] },
+  'consume source --exit': { options: [...RANGES, 'until', 'max', 'last'] },
+  'consume source': { options: RANGES, follows: true },
+  'consume source --group=g --exit': { options: FILTERS, hasGroup: true },
+  'consume source --group=g': { options: FILTERS, hasGroup: true, follows: true },
+}
+
+/** Creates a topic with records, some of them in transactions. */
+export async function createSource(
+  cluster: CommandCluster,
+  { replicas, valueBytes } = randomShape(cluster),
+): Promise<ModelTopic> {
+  const topic = new ModelTopic(cluster, 'source', { ...randomShape(cluster), replicas, valueBytes })
+  cluster.note(`source: ${JSON.stringify(topic.shape)}`)
+  await topic.create()
+  await topic.fill(4 + cluster.random.int(12))
+  if (cluster.chance(0.4)) await topic.fill(6, ['plain', 'committed', 'aborted'])
+  await cluster.sleep(3000)
+  return topic
+}
+
+export async function simulateRead(cluster: CommandCluster, name: string): Promise<string[]> {
+  const command = READ_COMMANDS[name]!
+  const topic = await createSource(cluster)
+  const run = new DisturbedRun(cluster, topic)
+  await run.addOneOf(OUTAGES, 0.5)
+  await run.addOneOf(TOPIC_CHANGES, 0.5)
+  if (!run.events.some((each) => each in TOPIC_CHANGES))
+    await run.addOneOf({ 'an open transaction': openTransaction }, 0.2)
+  await run.addEachOf(HARMLESS, 0.25)
+  await run.addOneOf(READ_FAULTS, 0.4)
+  if (command.hasGroup && command.follows && run.events.length > 0) run.allowWarning(/; retrying$/)
+  // The offsets topic cannot be created while a broker is down.
+  if (command.hasGroup) await createOffsetsTopic(cluster)
+  const selection = await randomSelection(cluster, topic, command.options)
+  const check = new ReadCheck(run, command, selection)
+  const process = await run.start([...name.split(' '), ...selection.args])
+  if (command.follows) await check.interruptAtEnd(process)
+  await run.finish()
+  await check.verify(process)
+  return run.events
+}
+
+async function openTransaction(run: DisturbedRun): Promise<void> {
+  await run.topic.fill(1, ['open'])
+  await run.topic.fill(2)
+  run.allowWarning(/where a transaction is open/)
+}
+
+function createOffsetsTopic(cluster: CommandCluster): Promise<void> {
+  const offsets = [{ topic: 'source', partition: 0, offset: 0n }]
+  return cluster.persist(() => cluster.admin.commitOffsets('other', offsets))
+}
+
+function valuesOf({ args, lines }: CommandProcess): string[] {
+  if (args[0] === 'consume') return lines
+  const rows = lines.map((line) => JSON.parse(line))
+  const records = args[0] === 'export' ? rows : rows.flatMap((each) => each.records)
+  return records.map(({ value }) => value)
+}
+
+const describe = (records: readonly WrittenRecord[]): string =>
+  `${records.length} records, such as offset ${records[0]!.offset} of partition ${records[0]!.partition}`
+
+class ReadCheck {
+  /** The values that the logs contain after the disturbances. */
+  #retained = new Set<string>()
+
+  constructor(
+    private readonly run: DisturbedRun,
+    private readonly command: ReadCommand,
+    private readonly selection: Selection,
+  ) {}
+
+  /** Stops a command that follows, once it has printed every record. */
+  async interruptAtEnd(process: CommandProcess): Promise<void> {
+    const { cluster } = this.run
+    await Promise.race([process.exited, cluster.sleep(8000)])
+    await this.run.finishActions()
+    await this.#readLogs()
+    for (let waitedMs = 0; process.exitCode === undefined; waitedMs += 1000) {
+      const missing = this.#missing(valuesOf(process), process.stderr)
+      if (missing.length === 0) return process.interrupt()
+      assertInvariant(RESILIENT, waitedMs < CATCH_UP_MS, () => `not read: ${describe(missing)}`)
+      await cluster.sleep(1000)
+    }
+  }
+
+  async verify(process: CommandProcess): Promise<void> {
+    const { exitCode, stderr, outputFailure } = process
+    const values = valuesOf(process)
+    await this.#readLogs()
+    this.#checkPrinted(values)
+    const isSuccess = exitCode === 0 || exitCode === INTERRUPTED
+    if (isSuccess && outputFailure !== 'EPIPE') {
+      const missing = this.#missing(values, stderr)
+      assertInvariant(EXACT, missing.length === 0, () => `missing: ${describe(missing)}`)
+      this.#checkSequence(values)
+    }
+    this.run.checkMessages(process, [0, INTERRUPTED])
+    if (this.command.hasGroup) await this.#resumeGroup(process)
+  }
+
+  async #readLogs(): Promise<void> {
+    this.#retained = new Set((await this.run.topic.log()).map(({ value }) => value))
+  }
+
+  /** Checks that each value is a selected record, once and in its partition's order. */
+  #checkPrinted(values: readonly string[]): void {
+    const byValue = new Map(this.run.topic.written.map((each) => [each.value, each]))
+    const lastOffsets = new Map<string, number>()
+    const generations = new Set<number>()
+    for (const value of values) {
+      const record = byValue.get(value)
+      const isSelected = record !== undefined && this.selection.matches(record)
+      assertInvariant(EXACT, isSelected, () => `${idOf(value)} is not selected`)
+      const { generation, partition, offset } = record!
+      const log = `${generation}/${partition}`
+      const isNext = offset > (lastOffsets.get(log) ?? -1)
+      assertInvariant(EXACT, isNext, () => `${idOf(value)} is repeated or out of order`)
+      lastOffsets.set(log, offset)
+      generations.add(generation)
+    }
+    const mayMix = this.command.follows || this.command.hasGroup
+    assertInvariant(EXACT, mayMix || generations.size < 2, () => 'the output mixes two topics')
+  }
+
+  /** Checks that a bounded read has no further records, and the documented order. */
+  #checkSequence(values: readonly string[]): void {
+    if (this.command.follows || this.command.hasGroup || this.run.removal !== undefined) return
+    const expected = this.selection.records.map(({ value }) => idOf(value)).join()
+    const actual = values.map(idOf).join()
+    assertInvariant(EXACT, actual === expected, () => `expected ${expected}, found ${actual}`)
+  }
+
+  /** Returns the selected records that are neither printed nor reported. */
+  #missing(values: readonly string[], stderr: string): WrittenRecord[] {
+    const { run, selection } = this
+    const printed = new Set(values)
+    const expected = this.command.follows
+      ? run.topic.written.filter(selection.matches)
+      : selection.records
+    return expected.filter((each) => !printed.has(each.value) && !this.#isExcused(each, stderr))
+  }
+
+  #isExcused({ value, partition, offset }: WrittenRecord, stderr: string): boolean {
+    if (this.#retained.has(value)) return false
+    if (this.run.removal === 'compaction') return true
+    if (this.run.removal === 'recreation') return stderr.includes('deleted and recreated')
+    const ranges = [...stderr.matchAll(/skipped offsets (\d+) to (\d+) of source-(\d+)/g)]
+    return ranges.some(([, first, last, index]) => {
+      return Number(index) === partition && Number(first) <= offset && offset <= Number(last)
+    })
+  }
+
+  /** Follows the advice of the first run. A second run of the group must then print exactly the rest. */
+  async #resumeGroup(first: CommandProcess): Promise<void> {
+    const { cluster, topic } = this.run
+    // The session of a member that could not leave expires.
+    if (first.exitCode === 1) await cluster.sleep(11_000)
+    for (const [, advice] of first.stderr.matchAll(/ run: samsa (.*) --bootstrap/g)) {
+      const { exitCode, stderr } = await samsa(cluster, advice!.split(' '))
+      assertInvariant(REPORTED, exitCode === 0, () => stderr)
+    }
+    const second = await samsa(cluster, [...new Set([...first.args, '--exit'])])
+    assertInvariant(RESILIENT, second.exitCode === 0, () => second.stderr)
+    const accepted = /continues after the first (\d+) records/.exec(first.stderr)?.[1]
+    const values = [...first.lines.slice(0, Number(accepted ?? Infinity)), ...second.lines]
+    // The reader of a pipe can have received a part of the write that failed.
+    if (first.outputFailure !== 'EPIPE') this.#checkPrinted(values)
+    const printed = new Set(values)
+    const lost = topic.written
+      .filter(this.selection.matches)
+      .filter(({ value }) => this.#retained.has(value) && !printed.has(value))
+    assertInvariant(
+      REPORTED,
+      lost.length === 0,
+      () => `committed but not printed: ${describe(lost)}`,
+    )
+  }
+}

@@ -1,0 +1,133 @@
+// Runs `produce`, `import` or `resend`, follows the advice of a failure, and compares the target with the input.
+
+import { assertInvariant } from '../../support/broken-invariant.js'
+import type { CommandCluster } from './cluster.js'
+import { type CommandProcess, samsa } from './command-process.js'
+import { HARMLESS, OUTAGES, WRITE_FAULTS } from './disturbances.js'
+import { DisturbedRun, EXACT, REPORTED } from './disturbed-run.js'
+import { idOf, type LoggedRecord, ModelTopic, randomShape } from './model-topic.js'
+import { createSource } from './reads.js'
+import { randomSelection } from './selection.js'
+
+interface InputRecord extends Pick<LoggedRecord, 'key' | 'value'> {
+  /** The record's name in messages. */
+  readonly place: string
+}
+
+interface Input {
+  readonly args: readonly string[]
+  readonly stdin?: string
+  readonly records: readonly InputRecord[]
+  /** Changes the source after a failure. Returns further values that the second attempt may write. */
+  readonly grow?: () => Promise<readonly string[]>
+}
+
+function lines({ cluster, topic }: DisturbedRun): InputRecord[] {
+  const length = 1 + cluster.random.int(120)
+  return Array.from({ length }, (_, i) => ({ ...topic.nextRecord(), place: `line ${i + 1}` }))
+}
+
+export const WRITE_COMMANDS: Readonly<Record<string, (run: DisturbedRun) => Promise<Input>>> = {
+  produce: async (run) => {
+    const records = lines(run)
+    const { hasKeys } = run.topic.shape
+    const stdin = records.map(({ key, value }) => `${hasKeys ? `${key}:` : ''}${value}\n`).join('')
+    const args = ['produce', 'target', ...(hasKeys ? ['--key-separator=:'] : [])]
+    return { args, stdin, records }
+  },
+
+  import: async (run) => {
+    const records = lines(run)
+    const stdin = records.map(({ key, value }) => `${JSON.stringify({ key, value })}\n`).join('')
+    run.allowWarning(/^samsa: reading - as /)
+    return { args: ['import', 'target', '-', '--rows=records'], stdin, records }
+  },
+
+  resend: async ({ cluster, topic }) => {
+    const source = await createSource(cluster, topic.shape)
+    const options = ['partition', 'from', 'until', 'search', 'max', 'last'] as const
+    const selection = await randomSelection(cluster, source, options)
+    return {
+      args: ['resend', 'source', '--to=target', ...selection.args],
+      records: selection.records.map((each) => {
+        return { ...each, place: `offset ${each.offset} of source-${each.partition}` }
+      }),
+      grow: async () => {
+        const { length } = source.written
+        await source.fill(3)
+        const hasLimit = selection.args.some((each) => /^--(last|max)/.test(each))
+        return hasLimit ? [] : source.written.slice(length).map(({ value }) => value)
+      },
+    }
+  },
+}
+
+export async function simulateWrite(cluster: CommandCluster, name: string): Promise<string[]> {
+  const shape = randomShape(cluster)
+  const maxBytes = cluster.pick([1_000_000, 200 + 3 * shape.valueBytes])
+  const configs = { 'max.message.bytes': String(maxBytes) }
+  const target = new ModelTopic(cluster, 'target', { ...shape, configs })
+  cluster.note(`target: ${JSON.stringify(target.shape)}`)
+  const run = new DisturbedRun(cluster, target)
+  await run.addOneOf(OUTAGES, 0.5)
+  // A topic with three replicas cannot be created while a broker is down.
+  const isNew = name !== 'resend' && run.events.length === 0 && cluster.chance(0.3)
+  if (!isNew) await target.create()
+  const input = await WRITE_COMMANDS[name]!(run)
+  await run.addEachOf(HARMLESS, 0.25)
+  await run.addOneOf(WRITE_FAULTS, 0.5)
+  const first = await run.start(input.args, input.stdin)
+  await run.finish()
+  run.checkMessages(first)
+  if (first.exitCode === 0) {
+    checkTarget(EXACT, await target.log(), input, [])
+    return run.events
+  }
+  const token = adviceOf(first, input, await target.log())
+  const optional = (token && (await input.grow?.())) || []
+  const args = token ? [...input.args, `--resume=${token}`] : input.args
+  const second = await samsa(cluster, args, input.stdin)
+  assertInvariant(REPORTED, second.exitCode === 0, () => second.stderr)
+  run.checkMessages(second)
+  checkTarget(REPORTED, await target.log(), input, optional)
+  return [...run.events, 'a resumed write']
+}
+
+/** Chooses a resume token as the error advises. Without one, the command is simply repeated. */
+function adviceOf(
+  { stderr }: CommandProcess,
+  { records }: Input,
+  log: readonly LoggedRecord[],
+): string | undefined {
+  const [ifMissing, ifWritten] = [...stderr.matchAll(/--resume (\S+)/g)].map(([, token]) => token)
+  if (ifWritten === undefined) return ifMissing
+  const place = /the batch that ends with (.*) may also have been written/.exec(stderr)![1]
+  const { value } = records.find((each) => each.place === place)!
+  return log.some((each) => each.value === value) ? ifWritten : ifMissing
+}
+
+function checkTarget(
+  invariant: string,
+  log: readonly LoggedRecord[],
+  { records }: Input,
+  optional: readonly string[],
+): void {
+  const values = new Set(log.map(({ value }) => value))
+  assertInvariant(invariant, values.size === log.length, () => {
+    return `${log.length - values.size} records are duplicated`
+  })
+  const missing = records.filter(({ value }) => !values.has(value))
+  assertInvariant(invariant, missing.length === 0, () => {
+    return `${missing.length} of ${records.length} records are missing`
+  })
+  const lastIndexes = new Map<number, number>()
+  for (const { partition, key, value } of log.filter((each) => !optional.includes(each.value))) {
+    const index = records.findIndex((each) => each.value === value && each.key === key)
+    assertInvariant(invariant, index >= 0, () => `${idOf(value)} is not in the input`)
+    // A second attempt can choose another partition for a record without a key.
+    const isOrdered = index > (lastIndexes.get(partition) ?? -1)
+    const needsOrder = invariant === EXACT || key !== null
+    assertInvariant(invariant, isOrdered || !needsOrder, () => `${idOf(value)} is out of order`)
+    lastIndexes.set(partition, index)
+  }
+}
