@@ -11,6 +11,8 @@ export interface RouteOptions {
   readonly timeoutMs?: number
   /** Selects the errors of a response after which the request is repeated (default: those of a failover). */
   readonly isRetriable?: ErrorTest
+  /** Called after each attempt that has failed, but may have taken effect. */
+  readonly onFailedAttempt?: () => void
   /** Ends the retries if the topic no longer has this id. */
   readonly topicId?: string | undefined
 }

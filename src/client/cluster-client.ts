@@ -98,8 +98,10 @@ export class ClusterClient implements Brokers {
   readonly #routes = new Map<string, number>()
   /** The monotonic time until which a quota has muted each connection (KIP-219). */
   readonly #throttledUntilMs = new WeakMap<SocketTransport, number>()
-  /** The connections whose last request has timed out. Other brokers are tried first. */
-  readonly #unresponsive = new WeakSet<SocketTransport>()
+  /** Whether a request has timed out, so that the broker for {@link client} must be chosen again. */
+  #hasTimedOut = false
+  /** The node id of that broker, unless it is the bootstrap broker. */
+  #responsiveId: number | undefined
   /** Whether any broker has been reached at its advertised address. */
   #isAnyReached = false
 
@@ -236,10 +238,12 @@ export class ClusterClient implements Brokers {
   async #sendToAny<V, I, RV, RI>(
     ...request: Parameters<typeof this.client.send<V, I, RV, RI>>
   ): Promise<RV> {
+    if (this.#hasTimedOut) await this.#findResponsiveBroker()
     const others = this.addresses.map((broker) => this.#to(broker))
-    const isSuspect = (node: SocketTransport) => node.isBackingOff || this.#unresponsive.has(node)
-    const nodes = [this.first, ...others].sort(
-      (a, b) => Number(isSuspect(a)) - Number(isSuspect(b)),
+    const responsive = this.#brokers.get(this.#responsiveId ?? -1)
+    const preferred = responsive === undefined ? this.first : this.#to(responsive)
+    const nodes = [...new Set([preferred, this.first, ...others])].sort(
+      (a, b) => Number(a.isBackingOff) - Number(b.isBackingOff),
     )
     const deadlineMs = this.clock.monotonicMs() + RETRY_TIMEOUT_MS
     let failure: NetworkError | undefined
@@ -258,6 +262,18 @@ export class ClusterClient implements Brokers {
     throw new KafkaError(ErrorCode.BROKER_NOT_AVAILABLE, message, { cause: failure })
   }
 
+  /** Probes all brokers at once, because the bootstrap address may be that of the unresponsive one. */
+  async #findResponsiveBroker(): Promise<void> {
+    this.#hasTimedOut = false
+    if (this.#brokers.size < 2) return
+    const probes = this.addresses.map(async (broker) => {
+      const problem = await this.probe(broker)
+      if (problem !== undefined) throw new Error(problem)
+      return broker.nodeId
+    })
+    this.#responsiveId = await Promise.any(probes).catch(() => undefined)
+  }
+
   /** Waits out the connection's throttle time first, which would otherwise count toward the request timeout. */
   async #send<T>(transport: SocketTransport, send: () => Promise<T>): Promise<T> {
     const delayMs = (this.#throttledUntilMs.get(transport) ?? 0) - this.clock.monotonicMs()
@@ -266,11 +282,9 @@ export class ClusterClient implements Brokers {
       const response = await send()
       const { throttleTimeMs = 0 } = response as { readonly throttleTimeMs?: number }
       this.#throttledUntilMs.set(transport, this.clock.monotonicMs() + throttleTimeMs)
-      this.#unresponsive.delete(transport)
       return response
     } catch (error) {
-      if (error instanceof NetworkError && error.code === 'ETIMEDOUT')
-        this.#unresponsive.add(transport)
+      this.#hasTimedOut ||= error instanceof NetworkError && error.code === 'ETIMEDOUT'
       throw error
     }
   }
@@ -347,20 +361,12 @@ export class ClusterClient implements Brokers {
   }
 
   /**
-   * Like {@link withRetries}, but the timeout starts at the first failure, which an unresponsive broker can
-   * delay by a whole request timeout. Use it only for operations without retries of their own.
+   * Like {@link withRetries}, but the longest attempt does not count, because an unresponsive broker costs a
+   * whole request timeout. Use it only for operations without retries of their own.
    */
-  async withFailover<T>(
-    attempt: () => Promise<T>,
-    shouldRetry: ErrorTest = isRetriable,
-  ): Promise<T> {
-    try {
-      return await attempt()
-    } catch (error) {
-      if (!shouldRetry(error)) throw error
-      await pause(this.clock, RETRY_BACKOFF_MS)
-      return this.withRetries(attempt, shouldRetry)
-    }
+  withFailover<T>(attempt: () => Promise<T>, shouldRetry: ErrorTest = isRetriable): Promise<T> {
+    const policy = { clock: this.clock, timeoutMs: RETRY_TIMEOUT_MS, backoffMs: RETRY_BACKOFF_MS }
+    return retry(attempt, shouldRetry, { ...policy, excludesLongestAttempt: true })
   }
 
   close(): void {
@@ -388,6 +394,7 @@ export class ClusterClient implements Brokers {
             return response
           } catch (error) {
             this.#routes.delete(routeKey)
+            options.onFailedAttempt?.()
             throw error
           }
         }

@@ -48,20 +48,26 @@ export interface RetryPolicy {
   readonly clock: Clock
   readonly timeoutMs: number
   readonly backoffMs: number
+  /** Whether the timeout is extended by the duration of the longest attempt. */
+  readonly excludesLongestAttempt?: boolean
 }
 
 /** Retries an operation until it succeeds or the timeout expires, then throws the last error. */
 export async function retry<T>(
   attempt: () => Promise<T>,
   shouldRetry: ErrorTest,
-  { clock, timeoutMs, backoffMs }: RetryPolicy,
+  { clock, timeoutMs, backoffMs, excludesLongestAttempt }: RetryPolicy,
 ): Promise<T> {
   const deadlineMs = clock.monotonicMs() + timeoutMs
+  let excludedMs = 0
   for (;;) {
+    const startMs = clock.monotonicMs()
     try {
       return await attempt()
     } catch (error) {
-      if (!shouldRetry(error) || clock.monotonicMs() >= deadlineMs) throw error
+      const nowMs = clock.monotonicMs()
+      if (excludesLongestAttempt) excludedMs = Math.max(excludedMs, nowMs - startMs)
+      if (!shouldRetry(error) || nowMs - excludedMs >= deadlineMs) throw error
     }
     await pause(clock, backoffMs)
   }

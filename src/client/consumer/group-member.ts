@@ -198,12 +198,12 @@ export class GroupMember {
         partitions.map((partition) => ({ topic, partition })),
       ),
     )
-    if (this.settings.commitIntervalMs === undefined) return
-    for (const position of revoked.filter(({ isUncommitted }) => isUncommitted)) {
-      this.failures.warnOnce(
-        `${partitionName(position)} was revoked before offset ${position.offset} could be committed, so the group may receive earlier records again`,
-      )
-    }
+    const lost = revoked.filter(({ isUncommitted }) => isUncommitted)
+    if (this.settings.commitIntervalMs === undefined || lost.length === 0) return
+    const places = lost.map((each) => `${partitionName(each)} at offset ${each.offset}`)
+    this.failures.warnOnce(
+      `partitions were revoked before a commit, so the group may receive records again: ${places.join(', ')}`,
+    )
   }
 
   /** Lists the partitions of the topics that exist. */

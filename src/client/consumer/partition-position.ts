@@ -20,6 +20,8 @@ export class PartitionPosition implements TopicPartition {
   isRewound = false
   /** The monotonic time before which a partition that has failed is not requested. */
   retryAtMs = 0
+  /** Whether the offset is still the start that applies only without a committed offset. */
+  #isProvisional = true
 
   /** @param start an offset, or a special ListOffsets timestamp */
   constructor({ topic, partition }: TopicPartition, start?: bigint) {
@@ -34,7 +36,7 @@ export class PartitionPosition implements TopicPartition {
   }
 
   get isUncommitted(): boolean {
-    return this.offset !== undefined && this.offset !== this.committed
+    return !this.#isProvisional && this.offset !== undefined && this.offset !== this.committed
   }
 
   /** Moves the position. Only processed records may lie before it, because it is then committed. */
@@ -42,6 +44,7 @@ export class PartitionPosition implements TopicPartition {
     this.offset = offset
     this.leaderEpoch = leaderEpoch
     this.isOutOfRange = false
+    this.#isProvisional = false
   }
 
   /** Continues at the group's offset after a rebalance, unless that would repeat this consumer's records. */
@@ -49,5 +52,6 @@ export class PartitionPosition implements TopicPartition {
     const isAhead = this.isUncommitted && (this.isRewound || this.offset! > (committed ?? -1))
     if (committed !== undefined && committed !== this.offset && !isAhead) this.moveTo(committed)
     this.committed = committed
+    this.#isProvisional = false
   }
 }

@@ -27,6 +27,7 @@ export class TopicConsumer {
   readonly #fetcher: Fetcher
   readonly #member: GroupMember | undefined
   #metadataMs = 0
+  #isClosed = false
   #lastPollMs: number | undefined
 
   constructor(
@@ -65,6 +66,8 @@ export class TopicConsumer {
       this.#failures.exclude(clock.monotonicMs() - this.#lastPollMs)
     if (this.isRebalancing && this.#subscription.names !== undefined) await this.#rebalance()
     else if (!this.#requests.hasResults) await this.#sendRequests()
+    // The caller can close the consumer without waiting for its last poll.
+    if (this.#isClosed) return []
     this.#requests.handleResults()
     this.#lastPollMs = clock.monotonicMs()
     const deliveries = this.#fetcher.takeDeliveries()
@@ -73,6 +76,7 @@ export class TopicConsumer {
 
   /** Commits the positions and leaves the group. @throws KafkaError if the commit has failed */
   async close(): Promise<void> {
+    this.#isClosed = true
     const member = this.#member
     if (member === undefined) return
     try {
@@ -103,7 +107,7 @@ export class TopicConsumer {
       this.#failures.clear('group')
       this.#failures.exclude(clock.monotonicMs() - startMs)
     } catch (error) {
-      this.#failures.add('group', error)
+      if (!this.#isClosed) this.#failures.add('group', error)
       await pause(clock, RETRY_BACKOFF_MS)
     }
   }

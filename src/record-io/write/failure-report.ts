@@ -1,8 +1,7 @@
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 
-/** After any other error, the batch or an earlier attempt to send it may have been appended. */
+/** After any other error, the batch may have been appended. */
 const REJECTIONS: readonly ErrorCode[] = [
-  ErrorCode.CORRUPT_MESSAGE,
   ErrorCode.INVALID_RECORD,
   ErrorCode.INVALID_TIMESTAMP,
   ErrorCode.MESSAGE_TOO_LARGE,
@@ -11,8 +10,14 @@ const REJECTIONS: readonly ErrorCode[] = [
   ErrorCode.TOPIC_AUTHORIZATION_FAILED,
 ]
 
+/** The rejection of a batch's retry. An earlier attempt may have been appended. */
+export class RejectedRetryError extends KafkaError {}
+
+/** Whether a batch has certainly not been written. */
 export const isRejection = (error: Error): boolean =>
-  error instanceof KafkaError && REJECTIONS.includes(error.code)
+  error instanceof KafkaError &&
+  !(error instanceof RejectedRetryError) &&
+  REJECTIONS.includes(error.code)
 
 /** The state of a write that has failed. */
 export interface FailedWrite {

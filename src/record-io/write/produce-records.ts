@@ -15,6 +15,7 @@ import { groupBy } from '../../util/group-by.js'
 import type { RecordSeed } from '../values/record-seed.js'
 import { bytesOf, wellFormed } from '../values/seed-value.js'
 import { timestampMs } from '../values/timestamp.js'
+import { RejectedRetryError } from './failure-report.js'
 
 /** The last version that does not add partitions to a transaction implicitly (KIP-890). */
 const PRODUCE_VERSION = 11
@@ -205,7 +206,11 @@ export class TopicWriter {
     const records = batch.map(({ record }) => record)
     const bytes = encodeBatch(records, timestamp, identity)
     const route = identity.producerId === undefined ? undefined : IDEMPOTENT_ROUTE
-    const leader = this.brokers.leader(topic, partition, route)
+    let isRetry = false
+    const onFailedAttempt = (): void => {
+      isRetry = true
+    }
+    const leader = this.brokers.leader(topic, partition, { ...route, onFailedAttempt })
     const data = [{ index: partition, records: bytes }]
     const [response] = await sendBatches(leader, { topic, transactionalId }, data, PRODUCE_VERSION)
     const { errorCode, errorMessage, baseOffset, recordErrors } = response!
@@ -216,6 +221,7 @@ export class TopicWriter {
     const message = at
       ? `${at}: ${topic}-${partition}: ${invalid.batchIndexErrorMessage ?? reason}`
       : `${topic}-${partition}: ${reason}`
+    if (isRetry) throw new RejectedRetryError(errorCode as ErrorCode, message)
     throw new KafkaError(errorCode as ErrorCode, message)
   }
 }

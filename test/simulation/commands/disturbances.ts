@@ -200,6 +200,8 @@ export const TOPIC_CHANGES: Readonly<Record<string, Disturbance>> = {
     run.afterSelection('the topic is recreated', async () => {
       run.removal = 'recreation'
       run.allowWarning(/deleted and recreated/)
+      // A rebalance while the topic is missing takes all partitions away.
+      run.allowWarning(/revoked before a commit/)
       run.allowFailure(/deleted and recreated|there is no topic/)
       await run.topic.recreate()
       await run.topic.fill(20)

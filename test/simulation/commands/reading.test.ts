@@ -173,7 +173,7 @@ t.test('a start that has no effect gets a notice', (t) =>
     const resumed = await run(cluster, 'consume t -g g -o beginning -e')
     t.equal(ids(resumed), 'r2 r3 r4 r5')
     await run(cluster, /run: samsa (.*) --bootstrap/.exec(resumed.stderr)![1]!)
-    t.equal(ids(await run(cluster, 'consume t -g g -e')), ALL)
+    t.equal(ids(await run(cluster, 'consume t -g g -o latest -e')), ALL)
     t.match((await run(cluster, 'records t --from 1700000000000')).stderr, /--from @1700000000000/)
   }),
 )

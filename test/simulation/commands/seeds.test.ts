@@ -22,3 +22,16 @@ t.test(`commands are exact or report the difference, seeds ${from} to ${to}`, as
   const unseen = names.filter((name) => !seen.has(name))
   t.strictSame(unseen, [], 'the seeds include every disturbance')
 })
+
+const FORMER_FAILURES = {
+  'the first connection is closed': 185,
+  'the bootstrap broker stops responding': 237,
+  'a resume token covers the whole input': 339,
+  'the retry of an appended batch is rejected': 341,
+  'Ctrl-C closes the connections of a poll': 446,
+  "records are deleted before a group's first fetch": 491,
+  'a retry goes to a broker that has stopped responding': 595,
+}
+for (const [name, seed] of Object.entries(FORMER_FAILURES)) {
+  t.test(name, (t) => t.resolves(simulateCommand(seed)))
+}

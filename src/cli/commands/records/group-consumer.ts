@@ -45,18 +45,20 @@ export class GroupConsumer {
   #hasAssignment = false
   #interruptPoll = (): void => {}
 
-  /** @param ranges the ends at which to stop, by partition; undefined to follow the topic */
+  /** @param ranges by partition: the start without a committed offset, and the end unless it follows */
   constructor(
     private readonly call: CommandContext,
     private readonly reader: TopicReader,
     private readonly resetTo: bigint,
-    private readonly ranges: readonly PartitionRange[] | undefined,
+    private readonly ranges: readonly PartitionRange[],
+    private readonly follows: boolean,
   ) {
     this.#groupId = call.value('group')!
     this.#consumer = new TopicConsumer(reader.brokers, {
       ...consumerSettings(reader),
       resetTo: () => resetTo,
-      retriesForever: ranges === undefined,
+      starts: new Map(ranges.map((each) => [each.partition, BigInt(Math.min(each.from, each.to))])),
+      retriesForever: follows,
       group: { ...MEMBERSHIP, groupId: this.#groupId },
     })
     call.onStopSignal((exitCode) => {
@@ -111,7 +113,7 @@ export class GroupConsumer {
 
   get #isAtEnd(): boolean {
     const { ranges } = this
-    if (ranges === undefined) return false
+    if (this.follows) return false
     return this.#consumer.positions.every(({ partition, offset, isRewound, endOffset }) => {
       // Only a Fetch response shows that a committed offset is in range.
       if (offset === undefined || endOffset === undefined) return false

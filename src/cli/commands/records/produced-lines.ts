@@ -51,7 +51,7 @@ export class ProducedLines {
 
   /** Whether lines are written that an input of this length does not have. */
   exceeds(lineCount: number): boolean {
-    return this.#prefix > lineCount || this.#later.size > 0
+    return this.#prefix > lineCount || [...this.#later].some((line) => line >= lineCount)
   }
 
   has(line: number): boolean {

@@ -271,5 +271,5 @@ async function printAsGroup(reading: Reading, output: LimitedOutput): Promise<vo
   const { call, range, follows } = reading
   const resetTo = resetTimestamp(range)
   const { reader, ranges } = await openRanges(reading)
-  await new GroupConsumer(call, reader, resetTo, follows ? undefined : ranges).run(output)
+  await new GroupConsumer(call, reader, resetTo, ranges, follows).run(output)
 }
