@@ -8,6 +8,7 @@ import type { MetadataDelta } from '../metadata/delta.js'
 import type { MetadataImage } from '../metadata/image.js'
 import type { MetadataLoader, MetadataPublisher } from '../metadata/loader.js'
 import type { NewRecord } from '../metadata/record.js'
+import { failureFields } from '../network/failure-fields.js'
 import { ErrorCode, KafkaError } from '../protocol/errors.js'
 import { type LeaderAndEpoch, NO_LEADER, NotLeaderError, type RaftClient } from '../raft/client.js'
 import { THIS_NODE } from '../security/authorizer.js'
@@ -276,7 +277,7 @@ export class QuorumController implements ControllerChannel, MetadataPublisher {
     } catch (error) {
       const { logger } = this.#options
       logger.warn(
-        { err: error, epoch: active.epoch },
+        { ...failureFields(error), epoch: active.epoch },
         'failed to append controller records to the metadata log',
       )
       return false

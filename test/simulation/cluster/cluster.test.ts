@@ -135,3 +135,7 @@ t.test('the checker sees an unclean election that a broker applies late', (t) =>
 t.test('a delete horizon causes no stray log after compaction is disabled', (t) =>
   t.resolves(simulateCluster(771105)),
 )
+
+t.test('a controller that has resigned during a stop logs no stack trace', (t) =>
+  t.resolves(simulateCluster(2102061)),
+)
