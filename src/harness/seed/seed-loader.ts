@@ -95,7 +95,7 @@ export class SeedLoader {
         groups: without(seed.groups, groups),
         shareGroups: without(seed.shareGroups, groups),
       }
-      const skipped = shareGroupsWarning(Object.keys(absent.shareGroups ?? {}), metadata.features)
+      const skipped = shareGroupsWarning(Object.keys(absent.shareGroups), metadata.features)
       if (skipped !== undefined) {
         warnings.push(skipped)
         absent.shareGroups = {}

@@ -162,3 +162,19 @@ t.test('truncates large values and reads them individually when paging backwards
     )
   }
 })
+
+t.test('a page omits the untested records that the next page scans again', async (t) => {
+  const records = [0, 1, 0, 1].map((partition, i) => ({ value: `v${i}`, partition }))
+  const { kafka } = await startKafka(t, { seed: { topics: { a: { partitions: 2, records } } } })
+  const read = reader(kafka.brokers, 'a', [0, 1])
+  for (const start of [OLDEST, NEWEST]) {
+    const { untested } = await read({
+      ...start,
+      max: 2,
+      filter: () => true,
+      decode: async (all) => all.map(() => ({})),
+      findObstacle: () => 'truncated',
+    })
+    t.equal(untested!.matched, 2, start.direction)
+  }
+})
