@@ -15,6 +15,7 @@ import type { RemovedMembers } from '../nodes/removed-members.js'
 import type { ServerFaults } from '../nodes/server-faults.js'
 import type { LoadedSeed } from '../seed/loaded-seed.js'
 import { SeedLoader } from '../seed/seed-loader.js'
+import { trackRestoredTopics } from '../seed/seed-tracker.js'
 import { type RecordRun, TransactionWriter } from '../seed/seed-transactions.js'
 import { capture, resourceConfigs } from '../snapshot/capture.js'
 import { SnapshotRestorer } from '../snapshot/restore.js'
@@ -284,6 +285,7 @@ export class BrokerContent {
     // A waiting fetch receives the restored records immediately.
     this.options.deliveryWatch.clear()
     await (keepTopics ? restorer.restoreRecords(snapshot) : restorer.restore(snapshot))
+    trackRestoredTopics(running())
     shareHistory.clear()
     this.records.restored()
     this.options.strict?.reset()

@@ -9,6 +9,10 @@ export interface LoadedSeed extends Seed {
   readonly records?: RecordImport
   /** The content of each topic's `file`. */
   readonly files?: ReadonlyMap<string, RecordSource>
+  /** Functions that return the digest of each topic's data file. */
+  readonly fileDigests?: ReadonlyMap<string, () => string>
+  /** Whether a start records its effects, so that later differences can be reported. */
+  readonly isTracked?: boolean
   /** The versions that serialize the records, if the seed's subjects are already registered. */
   readonly schemaVersions?: SeedVersions
   /** Whether existing topics are left unchanged when this is a startup seed. */

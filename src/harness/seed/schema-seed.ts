@@ -29,6 +29,8 @@ export type SubjectSeeds = Readonly<Record<string, SubjectSeed>>
 
 /** The version number with which a reference selects a subject's latest version. */
 export const LATEST_VERSION = -1
+/** The subject prefix that selects the subjects of every context. */
+export const ALL_CONTEXTS = ':*:'
 /** No schema text has this form. */
 const SCHEMA_PATH = /^[^\n"{;]+\.(avsc|json|proto)$/i
 const FILE_NAME = /^[\w./\\-]+\.[a-z]+$/i

@@ -8,6 +8,7 @@ import { importCommand } from '../../record-io/write/import-command.js'
 import { RecordImport } from '../../record-io/write/record-import.js'
 import { parseJsonTree } from '../../util/json.js'
 import { textOf } from '../../util/text.js'
+import { contentDigest } from './digests.js'
 import type { LoadedSeed } from './loaded-seed.js'
 import { hasSchemaFiles } from './schema-seed.js'
 import { checkSeed, type Seed, type TopicSeed } from './seed.js'
@@ -68,6 +69,12 @@ export async function loadSeed(seed: Seed | string): Promise<LoadedSeed> {
   return LOADED in Object(seed) ? seed : withFiles(checkSeed(seed), '', diskStorage)
 }
 
+/** Like {@link loadSeed}, for a seed whose effects the data directory records. */
+export async function loadTrackedSeed(seed: Seed | string): Promise<LoadedSeed> {
+  const tracked = { ...(await loadSeed(seed)), isTracked: true }
+  return Object.defineProperty(tracked, LOADED, { value: true })
+}
+
 /**
  * Reads a seed file, and the files that it names.
  * @param topic the default topic of a data file's records (default: its base name)
@@ -105,11 +112,16 @@ export async function withFiles(
 ): Promise<LoadedSeed> {
   try {
     const files = new Map<string, RecordSource>()
+    const fileDigests = new Map<string, () => string>()
     for (const [name, topic] of Object.entries(seed.topics ?? {})) {
       if (topic?.file === undefined) continue
-      files.set(name, topicFile(name, topic, pathIn(directory, topic.file), storage))
+      const path = pathIn(directory, topic.file)
+      const content = storage.read(path, MAX_MIB.jsonl)
+      if (content === undefined) throw new TypeError(`topics.${name}.file: ${path}: no such file`)
+      files.set(name, topicFile(name, topic, path, content, storage.limits))
+      fileDigests.set(name, lazyDigest(content))
     }
-    const loaded = { ...seed, ...(files.size > 0 && { files }) }
+    const loaded = { ...seed, ...(files.size > 0 && { files, fileDigests }) }
     if (hasSchemaFiles(seed.schemas)) {
       const { SchemaFiles } = await import('./schema-files.js')
       const schemaFiles = new SchemaFiles(seed.schemas!, directory, storage)
@@ -124,19 +136,26 @@ export async function withFiles(
   }
 }
 
+function lazyDigest(content: string | Uint8Array): () => string {
+  let digest: string | undefined
+  return () => {
+    digest ??= contentDigest(content)
+    return digest
+  }
+}
+
 function topicFile(
   name: string,
   topic: TopicSeed,
   path: string,
-  storage: SeedStorage,
+  content: Buffer,
+  limits: ReadLimits | undefined,
 ): RecordSource {
-  const content = storage.read(path, MAX_MIB.jsonl)
-  if (content === undefined) throw new TypeError(`topics.${name}.file: ${path}: no such file`)
   return recordFile(content, path, () => name, {
     ...topic,
     decodesAvro: topic.valueSchema !== undefined,
     acceptsAmbiguity: true,
-    limits: storage.limits,
+    limits,
     advise: (changes) => topicAdvice(topic, changes),
   })
 }
@@ -202,7 +221,9 @@ export async function parseSeed(
     }
     const records = await RecordImport.read(dataFile(content, format, at, topic, limits))
     const topics = Object.fromEntries([...records.summaries.keys()].map((name) => [name, null]))
-    return { topics, records, locate }
+    const digest = lazyDigest(content)
+    const fileDigests = new Map(Object.keys(topics).map((name) => [name, digest]))
+    return { topics, records, fileDigests, locate }
   } catch (error) {
     throw new TypeError(locate((error as Error).message), { cause: error })
   }

@@ -17,14 +17,15 @@ import type { SchemaRegistry } from '../../schema-registry/registry.js'
 import { AppliedSubjects } from './applied-subjects.js'
 import type { LoadedSeed } from './loaded-seed.js'
 import { keepPartitionCounts } from './partition-changes.js'
+import { ALL_CONTEXTS } from './schema-seed.js'
 import type { GroupSeed, Seed, ShareGroupSeed, TopicRecordSeed, TopicSeed } from './seed.js'
+import { SeedRecord } from './seed-record.js'
 import type { SeedSerializer } from './seed-serializer.js'
+import { hasHadRecords, SeedTracker } from './seed-tracker.js'
 import { type RecordRun, runsOf, TransactionWriter } from './seed-transactions.js'
 import { shareGroupsWarning } from './share-groups-warning.js'
 import { registerSubjects } from './subject-registration.js'
 import { SubjectUpdates } from './subject-updates.js'
-
-const ALL_CONTEXTS = ':*:'
 
 type Topics = readonly (readonly [name: string, seed: TopicSeed | null])[]
 
@@ -70,18 +71,18 @@ export class SeedLoader {
   async begin(seeds: readonly LoadedSeed[]): Promise<string[]> {
     if (seeds.length === 0) return []
     const { running } = this.options
-    const { metadata, disk, logs } = running.services
-    const applied = new AppliedSubjects(disk, logs.metadataDirectory.path)
+    const { metadata } = running.services
+    const record = new SeedRecord(running)
+    const applied = new AppliedSubjects(record)
     await running.waitForGroupsLoaded()
     // Look these up first, so that data from one seed does not count as existing for the next.
     const groups = new Set(await groupIds(running))
     const subjects = new Set(await this.#subjects(seeds))
-    const hasHadRecords = (topic: string): boolean =>
-      [...(metadata.topicsByName.get(topic)?.partitions.keys() ?? [])].some(
-        (partition) => (running.log(topic, partition)?.logEndOffset ?? 0) > 0,
-      )
+    const tracked = seeds.filter(({ isTracked }) => isTracked)
+    const tracker = tracked.length > 0 ? new SeedTracker(running, record, tracked) : undefined
+    tracker?.begin({ groups, subjects })
     const names = seeds.flatMap(({ topics = {} }) => Object.keys(topics))
-    const filled = new Set(names.filter(hasHadRecords))
+    const filled = new Set(names.filter((name) => hasHadRecords(running, name)))
     const counts = new Map(
       [...metadata.topicsByName].map(([name, { partitions }]) => [name, partitions.size]),
     )
@@ -106,6 +107,7 @@ export class SeedLoader {
         ...fitted.warnings,
         ...(await this.#applyEdited(fitted.seed, subjects, applied, unwritten)),
       )
+      tracker?.finish(seed, fitted.deferred, this.options.nowMs())
     }
     applied.save()
     return warnings

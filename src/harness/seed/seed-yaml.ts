@@ -62,6 +62,12 @@ const withLineFeeds = (text: string): string => text.replaceAll(/\r\n?/g, '\n')
 function describeProblem({ code, message, pos }: YAMLError, text: string): string {
   const { line } = positionAt(text, pos[0])
   if (code === 'MULTIPLE_DOCS') return `line ${line}: the file must have only one YAML document`
+  // The library would quote the value, which can be a password.
+  if (code === 'TAG_RESOLVE_FAILED')
+    return `line ${line}: unresolved tag; put a value that starts with ! in quotes`
+  if (code === 'UNEXPECTED_TOKEN' && /^Block scalar header|^Not a YAML token/.test(message)) {
+    return `line ${line}: invalid block scalar; put a value that starts with | or > in quotes`
+  }
   const hasNoBreakSpace = text.split('\n')[line - 1]?.includes('\u00a0')
   const hint = hasNoBreakSpace
     ? '; the line has a no-break space (U+00A0), which is not a space in YAML'
@@ -167,7 +173,8 @@ class Converter {
   #scalar(node: Scalar, path: Path): Json {
     const { value, source = '' } = node
     if (value === null || typeof value === 'string') return value
-    if (typeof value === 'symbol') return source
+    // The settings of a project file are text, such as the rack 007.
+    if (typeof value === 'symbol' || (path[0] === 'config' && path.length === 2)) return source
     const role = roleOf(path)
     if (value instanceof Date) return role === 'payload' ? source : value.toISOString()
     if (value instanceof Uint8Array) {
@@ -198,7 +205,10 @@ class Converter {
   }
 
   #target(alias: Alias): Node {
-    return this.#targets.get(alias) ?? this.#fail(alias, `the alias *${alias.source} has no anchor`)
+    return (
+      this.#targets.get(alias) ??
+      this.#fail(alias, 'the alias has no anchor; put a value that starts with * in quotes')
+    )
   }
 
   #fail(node: Node, message: string): never {

@@ -43,28 +43,17 @@ export class SubjectUpdates {
       if (this.#isUnchanged(name, seed)) {
         this.applied.add(name, seed)
       } else {
-        await this.#lookUp(pending.splice(0))
+        await lookUpVersions(this.registry, pending.splice(0), this.versions)
         await this.#update(name, seed)
       }
       pending.push([name, seed])
     }
-    if (needsVersions) await this.#lookUp(pending)
+    if (needsVersions) await lookUpVersions(this.registry, pending, this.versions)
   }
 
   #isUnchanged(name: string, seed: SubjectSeed): boolean {
     const { isKnown, hasNewSchemas, hasNewCompatibility } = this.applied.editsOf(name, seed)
     return this.existing.has(name) && isKnown && !hasNewSchemas && !hasNewCompatibility
-  }
-
-  async #lookUp(subjects: readonly [string, SubjectSeed][]): Promise<void> {
-    for (const [name, seed] of subjects) {
-      const version = await registeredVersion(
-        this.registry,
-        name,
-        withSeedVersions(seed, this.versions),
-      )
-      if (version !== undefined) this.versions.set(name, version)
-    }
   }
 
   async #update(name: string, given: SubjectSeed): Promise<void> {
@@ -116,6 +105,18 @@ export class SubjectUpdates {
 
   #warn(name: string, message: string): void {
     this.warnings.push(`schemas.${name}: ${message}`)
+  }
+}
+
+/** Adds the registered version of each subject's last schema to `versions`. */
+export async function lookUpVersions(
+  registry: SchemaRegistry,
+  subjects: readonly [string, SubjectSeed][],
+  versions: Map<string, number>,
+): Promise<void> {
+  for (const [name, seed] of subjects) {
+    const version = await registeredVersion(registry, name, withSeedVersions(seed, versions))
+    if (version !== undefined) versions.set(name, version)
   }
 }
 

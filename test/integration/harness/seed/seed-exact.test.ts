@@ -144,7 +144,7 @@ test('invalid input is rejected with its place, and nothing is written', async (
     ['yaml', 'topics:\n---\ngroups:', /line 2: the file must have only one YAML document/],
     ['yaml', 'topics:\n  t:\u00a0{}\n  u: {}', /line 2.*no-break space/],
     ['jsonl', '{\n}', /the file is one JSON document.*"format":"documents"/],
-    ['yaml', yaml('value: !secret x'), /!secret at line 4/],
+    ['yaml', yaml('value: !secret x'), /line 4: unresolved tag/],
     ['yaml', yaml('value: &a [*a]'), /an alias contains itself/],
     ['yaml', `- &a0 ${'x'.repeat(9999)}\n${bomb.join('\n')}`, /aliases expand to more than/],
     ['yaml', `${yaml('value: a')}    configs: { cleanup.policy: compact }`, /key \(line 4\)$/],

@@ -1,0 +1,227 @@
+import { DiskError } from '../../env/disk/disk.js'
+import { ConfigResourceType } from '../../metadata/config/resource.js'
+import type { TopicImage } from '../../metadata/topic.js'
+import { groupIds } from '../../observe/inspect/groups.js'
+import type { LocalBrokers } from '../../observe/local-broker.js'
+import { LazyRegistry } from '../../schema-registry/lazy-registry.js'
+import type { SchemaRegistry } from '../../schema-registry/registry.js'
+import { counted } from '../../util/format.js'
+import { DeclaredState, type DeclaredTopic } from './declared-state.js'
+import type { LoadedSeed } from './loaded-seed.js'
+import { ALL_CONTEXTS } from './schema-seed.js'
+import {
+  type SeededRecords,
+  type SeededTopic,
+  type SeedHistory,
+  SeedRecord,
+} from './seed-record.js'
+import { openHistory } from './seed-tracker.js'
+import { lookUpVersions } from './subject-updates.js'
+
+/** A way in which a broker differs from a new one with the same seeds. */
+export interface SeedDifference {
+  readonly resource: 'topic' | 'subject' | 'group'
+  readonly name: string
+  /** `leftover` is the effect of an earlier seed. */
+  readonly kind: 'edited' | 'expired' | 'incomplete' | 'missing' | 'changed' | 'leftover'
+  /** Continues a sentence that starts with the resource and its name. */
+  readonly text: string
+}
+
+type Finding = Pick<SeedDifference, 'kind' | 'text'>
+
+const REMOVED: Finding = { kind: 'leftover', text: 'is no longer in the seed' }
+
+/** Compares a broker with its startup seeds. The records, topics and schemas that clients add are no differences. */
+export class SeedComparison {
+  readonly #declared: DeclaredState
+  /** The differences of subjects and groups, which are compared only once. */
+  readonly #atStart: SeedDifference[] = []
+
+  private constructor(
+    private readonly running: () => LocalBrokers,
+    seeds: readonly LoadedSeed[],
+  ) {
+    this.#declared = new DeclaredState(seeds)
+  }
+
+  /** Completes the history of a broker that has just applied these tracked seeds. */
+  static async open(
+    running: () => LocalBrokers,
+    seeds: readonly LoadedSeed[],
+  ): Promise<SeedComparison> {
+    const comparison = new SeedComparison(running, seeds)
+    const record = new SeedRecord(running())
+    const history = openHistory(record, running())
+    const { clocks, logger } = running().services
+    const registry = new LazyRegistry({ brokers: running, clocks, logger })
+    try {
+      if (history.subjects.size > 0)
+        await comparison.#compareSubjects(history, await registry.get())
+    } finally {
+      await registry.close()
+    }
+    if (history.groups.size > 0) await comparison.#compareGroups(history)
+    try {
+      record.save()
+    } catch (error) {
+      // A disk fault from the command line is already active.
+      if (!(error instanceof DiskError)) throw error
+      logger.warn({ err: error }, 'Failed to record the applied seeds')
+    }
+    return comparison
+  }
+
+  /** @throws NotRunningError, DiskError */
+  differences(): readonly SeedDifference[] {
+    const topics = new SeedRecord(this.running()).history?.topics
+    // In a cluster, the broker with the history can be stopped.
+    if (topics === undefined) return this.#atStart
+    const names = new Set([...this.#declared.topics.keys(), ...topics.keys()])
+    const found = [...names].flatMap((name) =>
+      this.#compareTopic(name, topics.get(name)).map(
+        (each): SeedDifference => ({ resource: 'topic', name, ...each }),
+      ),
+    )
+    return [...found, ...this.#atStart]
+  }
+
+  #compareTopic(name: string, recorded: SeededTopic | undefined): readonly Finding[] {
+    const declared = this.#declared.topics.get(name)
+    const topic = this.running().services.metadata.topicsByName.get(name)
+    if (topic === undefined) return declared ? [{ kind: 'missing', text: 'was deleted' }] : []
+    const seeded = recorded?.id === topic.id ? recorded : undefined
+    if (declared === undefined) return seeded ? [REMOVED] : []
+    const records = this.#compareRecords(name, declared, seeded?.records)
+    return [
+      ...(records ? [records] : []),
+      ...this.#compareLayout(topic, declared, seeded),
+      ...this.#compareConfigs(name, declared, seeded),
+    ]
+  }
+
+  #compareRecords(
+    name: string,
+    { digest }: DeclaredTopic,
+    records?: SeededRecords,
+  ): Finding | undefined {
+    if (records === undefined) {
+      return digest === undefined
+        ? undefined
+        : { kind: 'missing', text: "lacks the seed's records" }
+    }
+    if (!records.isComplete)
+      return { kind: 'incomplete', text: 'has the records of a seed that did not finish' }
+    if (records.digest !== digest)
+      return { kind: 'edited', text: 'was loaded before its seed records were edited' }
+    const running = this.running()
+    const { metadata, config, clocks } = running.services
+    const { firstOffsets, writtenMs } = records
+    if (
+      firstOffsets.some(
+        ([index, offset]) => (running.log(name, index)?.logStartOffset ?? 0) > offset,
+      )
+    ) {
+      return { kind: 'expired', text: 'has lost seed records to retention or a purge' }
+    }
+    if (writtenMs === undefined || firstOffsets.length === 0) return undefined
+    // The first retention check runs only after the start has reported its differences.
+    const configs = config.topicConfig(metadata.configs(ConfigResourceType.TOPIC, name))
+    const retentionMs = configs.get('retention.ms')
+    const expires = retentionMs >= 0 && configs.get('cleanup.policy').includes('delete')
+    if (!expires || clocks.logical.now() - writtenMs <= retentionMs) return undefined
+    return { kind: 'expired', text: 'has seed records that are older than its retention.ms' }
+  }
+
+  *#compareLayout(
+    topic: TopicImage,
+    declared: DeclaredTopic,
+    seeded?: SeededTopic,
+  ): Iterable<Finding> {
+    const defaults = this.running().services.config.current
+    const { size } = topic.partitions
+    const wanted = declared.partitions ?? defaults.get('num.partitions')
+    // Without a specified count, the records or a client can have raised the default.
+    const isBinding = declared.partitions !== undefined || seeded?.partitions !== wanted
+    if (isBinding && size !== wanted) {
+      yield { kind: 'changed', text: `has ${counted(size, 'partition')} instead of ${wanted}` }
+    }
+    const replicas = topic.partitions.get(0)?.replicas.length ?? 0
+    const factor = defaults.get('default.replication.factor')
+    if (seeded && seeded.replicas !== factor && replicas !== factor) {
+      yield { kind: 'changed', text: `has ${counted(replicas, 'replica')} instead of ${factor}` }
+    }
+  }
+
+  *#compareConfigs(name: string, declared: DeclaredTopic, seeded?: SeededTopic): Iterable<Finding> {
+    const { metadata, config } = this.running().services
+    const current = metadata.configs(ConfigResourceType.TOPIC, name)
+    for (const [key, value] of declared.configs) {
+      if (current.get(key) !== value)
+        yield { kind: 'changed', text: `no longer has ${key}=${value}` }
+    }
+    for (const [key, value] of seeded?.configs ?? []) {
+      if (declared.configs.has(key) || current.get(key) !== value) continue
+      if (config.topicConfig(new Map()).text(key) === value) continue
+      yield { kind: 'leftover', text: `has ${key}=${value} from an earlier seed` }
+    }
+  }
+
+  async #compareSubjects({ subjects }: SeedHistory, registry: SchemaRegistry): Promise<void> {
+    const existing = new Set(await registry.subjects({ subjectPrefix: ALL_CONTEXTS }))
+    const all = [...this.#declared.subjects]
+    const versions = new Map<string, number>()
+    // A lookup parses the schema, so it runs only after an edit.
+    if (all.some(([name, { digest }]) => subjects.get(name)?.digest !== digest)) {
+      await lookUpVersions(registry, all, versions)
+    }
+    for (const [name, seeded] of subjects) {
+      const report = (finding: Finding) =>
+        this.#atStart.push({ resource: 'subject', name, ...finding })
+      const declared = this.#declared.subjects.get(name)
+      if (!existing.has(name)) {
+        if (declared?.versions?.length) report({ kind: 'missing', text: 'was deleted' })
+        if (declared === undefined) subjects.delete(name)
+        continue
+      }
+      if (declared === undefined) {
+        report(REMOVED)
+        continue
+      }
+      const latest = (await registry.versions(name)).at(-1)
+      seeded.isPending = false
+      seeded.version ??= latest
+      if (versions.get(name) === latest) {
+        seeded.version = latest
+        seeded.digest = declared.digest
+      } else if (seeded.digest !== declared.digest && seeded.version === latest) {
+        report({
+          kind: 'leftover',
+          text: `has its latest version (${latest}) from an earlier seed`,
+        })
+      }
+      if (seeded.compatibility === undefined || declared.compatibility !== undefined) continue
+      const { compatibilityLevel: level } = await registry.config(name, { defaultToGlobal: true })
+      if (
+        level === seeded.compatibility &&
+        level !== (await registry.config()).compatibilityLevel
+      ) {
+        report({ kind: 'leftover', text: `has the compatibility ${level} from an earlier seed` })
+      }
+    }
+  }
+
+  async #compareGroups({ groups }: SeedHistory): Promise<void> {
+    await this.running().waitForGroupsLoaded()
+    const existing = new Set(await groupIds(this.running()))
+    for (const [name, digest] of groups) {
+      const report = (finding: Finding) =>
+        this.#atStart.push({ resource: 'group', name, ...finding })
+      const declared = this.#declared.groups.get(name)
+      if (!existing.has(name)) groups.delete(name)
+      else if (declared === undefined) report(REMOVED)
+      else if (declared !== digest)
+        report({ kind: 'edited', text: 'was created before its seed was edited' })
+    }
+  }
+}
