@@ -83,6 +83,7 @@ const ci = [
     files: ['e2e/cli'],
     without: [...commandStart, 'e2e/cli/completion', 'e2e/cli/hostile-security'],
   },
+  { name: 'projects', files: ['e2e/projects'], timeoutSeconds: 900 },
   { name: 'crash', files: ['crash/broker'], timeoutSeconds: 600 },
   {
     name: 'swap',
@@ -558,7 +559,12 @@ const full = [
     timeoutSeconds: 600,
   },
   { name: 'schemas-kafka', files: ['oracle/schemas'], tools: apacheKafka, timeoutSeconds: 300 },
-  { name: 'commands-kafka', files: ['oracle/data-commands'], tools: apacheKafka, timeoutSeconds: 600 },
+  {
+    name: 'commands-kafka',
+    files: ['oracle/data-commands'],
+    tools: apacheKafka,
+    timeoutSeconds: 600,
+  },
   { name: 'init-kafka', files: ['oracle/init'], tools: apacheKafka, timeoutSeconds: 600 },
   {
     name: 'example-project-file',

@@ -1,4 +1,3 @@
-import { parseAddress } from '../env/net/address-text.js'
 import type { CompiledScript } from '../env/process/compiled-script.js'
 import { type Invocation, parseCommandLine } from './program.js'
 import { FAILED, reportError, USAGE_ERROR } from './report-error.js'
@@ -81,23 +80,9 @@ async function startInBackground(
   args: readonly string[],
   projectNote: string | undefined,
 ): Promise<readonly string[]> {
-  const { launch } = await import('./start/launch.js')
-  const { findConsoleUrl } = await import('./discovery/console-discovery.js')
+  const { launch, startedOf } = await import('./start/launch.js')
   const foreground = args.filter((each) => each !== BACKGROUND)
-  const { directories, controlUrl, schemaRegistryUrl, logins, ...state } = await launch(
-    foreground,
-    process.env,
-  )
-  const started = {
-    ...state,
-    directories: directories ?? undefined,
-    controlUrl: controlUrl ?? undefined,
-    schemaRegistryUrl: schemaRegistryUrl ?? undefined,
-    consoleUrl: findConsoleUrl(parseAddress(state.addresses.split(',')[0]!), process.env),
-    logins: logins ?? undefined,
-    servesClients: true,
-    projectNote,
-  }
+  const started = { ...startedOf(await launch(foreground, process.env)), projectNote }
   return welcome(started, process.env, isStdoutTerminal() ? 'background' : undefined)
 }
 

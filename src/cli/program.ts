@@ -20,7 +20,7 @@ import { START } from './start/options/start-command.js'
 const SUMMARIES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'Run a broker:': {
     start: 'Start a broker or cluster (default command)',
-    init: 'Write a samsa.config.yaml for this project',
+    'init, up, down': 'Write a samsa.config.yaml, and run or stop its broker',
     'status, logs, stop': 'List, inspect and stop background brokers',
     console: 'Open the web console',
     format: 'Format data directories for a multi-node cluster',

@@ -1,9 +1,10 @@
 import { systemNetwork } from '../env/net/node-network.js'
 import { systemRandom } from '../env/random.js'
 import { systemClock } from '../env/time/clock.js'
-import { localControlOptions } from './commands/local/console.js'
+import { localControlOptions, projectControlOptions } from './commands/local/console.js'
 import type { CommandHost, Reports } from './context/command.js'
 import { LazyConnections } from './context/connections.js'
+import { TargetGuard } from './context/target-guard.js'
 import { writeLines } from './context/write-lines.js'
 import type { Environment } from './parsing/environment.js'
 import { isUnsignedInteger, UsageError } from './parsing/usage.js'
@@ -101,11 +102,13 @@ async function runClientCommand(
   const { environment, clock, network, random } = host
   let local: Readonly<Record<string, string | undefined>> = {}
   const option = (name: string) => local[name] ?? parsed.value(name)
-  const brokers = new LazyConnections(option, environment, { clock, network, random })
+  const guard = new TargetGuard(host.notify, form.deletesData?.(parsed) ?? false)
+  const brokers = new LazyConnections(option, environment, { clock, network, random }, guard)
   const integer = (option: string, max?: number) => parseInteger(option, parsed.value(option), max)
   try {
-    if (form.findsLocalBroker) local = await localControlOptions(parsed, environment)
     const call = Object.assign(brokers, parsed, host, { integer })
+    if (form.findsLocalBroker) local = await localControlOptions(call)
+    if (form.findsProjectControl) local = await projectControlOptions(call)
     const { json, lines, terminalLines = lines, jsonText } = await form.run(call)
     if (!parsed.has('json')) return host.isTerminal ? terminalLines : lines
     const text: string | undefined = jsonText ?? JSON.stringify(json)

@@ -55,7 +55,7 @@ const CONTROL_COMMANDS: readonly CommandForm[] = [
   clusterInfoCommand,
 ]
 
-/** Control commands that only read. The others need an explicit address. */
+/** Control commands that only read. The others need an explicit address, or the project file's `controlPort`. */
 const READ_ONLY: ReadonlySet<string> = new Set([
   'health',
   'metrics',
@@ -69,9 +69,27 @@ const READ_ONLY: ReadonlySet<string> = new Set([
 ])
 
 function withLocalBroker(form: CommandForm): CommandForm {
-  if (!READ_ONLY.has(form.words)) return form
+  if (form === clusterInfoCommand) return form
+  if (!READ_ONLY.has(form.words)) return { ...form, findsProjectControl: true }
   const options = { ...form.options, bootstrap: CONNECTION_OPTIONS.bootstrap! }
   return { ...form, options, findsLocalBroker: true }
+}
+
+/** Commands that delete records, offsets, schemas or access rights. */
+const DELETING = /^(\w+ delete|topics (purge|trim)|groups (reset|commit)|brokers remove)$/
+/** Commands that change configs, and the configs that can then delete records. */
+const CONFIGURING = /^(topics alter|configs (set|unset))$/
+const CLEANUP_CONFIG = /retention|cleanup\.policy/
+
+function withDeletionCheck(form: CommandForm): CommandForm {
+  if (DELETING.test(form.words)) return { ...form, deletesData: ({ has }) => !has('dry-run') }
+  if (!CONFIGURING.test(form.words)) return form
+  const options = Object.keys(form.options ?? {})
+  return {
+    ...form,
+    deletesData: ({ args, values }) =>
+      [...args, ...options.flatMap(values)].some((text) => CLEANUP_CONFIG.test(text)),
+  }
 }
 
 const BASE_OPTIONS: Options = {
@@ -101,7 +119,7 @@ export function clientCommand(name: string): CommandDefinition<CommandForm> {
     return { name, forms: forms.map(withShortOptions), common, ...COMMON_SPELLINGS }
   }
   const kafka = select(KAFKA_COMMANDS)
-  if (kafka.length > 0) return define(kafka, KAFKA_OPTIONS)
+  if (kafka.length > 0) return define(kafka.map(withDeletionCheck), KAFKA_OPTIONS)
   const local = select([
     initCommand,
     ...backgroundCommands,

@@ -1,11 +1,8 @@
 import { absolutePath } from '../../env/disk/absolute-path.js'
 import { readNamedFile } from '../../env/disk/host-files.js'
-import type { NetworkAddress } from '../../env/net/network.js'
 import { resolveConfigVariables } from '../../metadata/config/config-providers.js'
 import { parseProperties } from '../../protocol/java/properties.js'
 import { textOrLatin1 } from '../../util/text.js'
-import { findLoginFile } from '../discovery/login-discovery.js'
-import type { Environment } from '../parsing/environment.js'
 import { printError } from '../terminal/terminal.js'
 
 /** Kafka client settings, as in a `--command-config` file. */
@@ -22,13 +19,4 @@ export function readClientConfig(file: string): ClientProperties {
     const reason = code === 'ENOENT' ? 'no such file' : message
     throw new Error(`--command-config ${file}: ${reason}`, { cause: error })
   }
-}
-
-/** Reads the client settings of this user's local broker, if it runs with `--tls` or `--user`. */
-export async function localClientConfig(
-  [address]: readonly NetworkAddress[],
-  environment: Environment,
-): Promise<ClientProperties | undefined> {
-  const file = address && (await findLoginFile(address, environment))
-  return file === undefined ? undefined : readClientConfig(file)
 }

@@ -3,6 +3,7 @@ import type { Random } from '../../env/random.js'
 import type { Clock } from '../../env/time/clock.js'
 import type { KafkaOperations } from '../../operations/kafka-operations.js'
 import type { Operations } from '../../operations/operations.js'
+import type { Target } from '../discovery/target.js'
 import type { Environment } from '../parsing/environment.js'
 import type { CommandSyntax, ParsedArguments } from '../parsing/parser.js'
 import type { ControlClient } from './control-client.js'
@@ -11,6 +12,8 @@ import type { ControlClient } from './control-client.js'
 export interface Connections {
   /** The control API. @throws UsageError if no address is specified */
   readonly api: ControlClient
+  /** Chooses the brokers, and reports those of another project. @param given addresses or an alias */
+  target(given: string | undefined): Promise<Target>
   /** Uses the control API if one is specified, and the Kafka protocol otherwise. */
   operations(): Promise<Operations>
   /** Always uses the Kafka protocol. */
@@ -65,5 +68,9 @@ export interface CommandOutput {
 export interface CommandForm extends CommandSyntax {
   /** Whether the command only reads from the control API, and may use the port of the console. */
   readonly findsLocalBroker?: boolean
+  /** Whether the command needs the control API, and may use the one that the project file enables. */
+  readonly findsProjectControl?: boolean
+  /** Tests whether an invocation can delete data, and so must not reach another project by default. */
+  readonly deletesData?: (parsed: ParsedArguments) => boolean
   readonly run: (call: CommandContext) => Promise<CommandOutput>
 }

@@ -9,15 +9,18 @@ import type { Of } from '../../http/schema.js'
 import { KafkaOperations } from '../../operations/kafka-operations.js'
 import type { Operations } from '../../operations/operations.js'
 import { clientSecurity } from '../../security/client-config.js'
-import { ALIAS_FILE, bootstrapAddresses, resolveBootstrap } from '../discovery/bootstrap.js'
+import { ALIAS_FILE, bootstrapAddresses } from '../discovery/bootstrap.js'
 import { resolveControlToken } from '../discovery/control-token.js'
 import { DEFAULT_ADDRESS } from '../discovery/default-address.js'
+import { findEnclosingProject } from '../discovery/project-discovery.js'
+import { chooseTarget, type Target } from '../discovery/target.js'
 import type { Environment } from '../parsing/environment.js'
 import { UsageError } from '../parsing/usage.js'
 import type { Connections } from './command.js'
-import { type ClientProperties, localClientConfig, readClientConfig } from './command-config.js'
+import { type ClientProperties, readClientConfig } from './command-config.js'
 import { ControlClient, controlUrl, hasControlUrl } from './control-client.js'
 import { ControlOperations } from './control-operations.js'
+import type { TargetGuard } from './target-guard.js'
 
 interface ClientOverrides extends Partial<Omit<SocketTransportOptions, 'security'>> {
   /** The security settings to use without `--command-config`. */
@@ -35,6 +38,7 @@ export class LazyConnections implements Connections {
     ) => string | undefined,
     readonly environment: Environment,
     private readonly client: ClientOverrides = {},
+    private readonly guard?: TargetGuard,
   ) {}
 
   get api(): ControlClient {
@@ -42,6 +46,12 @@ export class LazyConnections implements Connections {
       controlUrl(this.option('control'), this.environment),
       resolveControlToken(this.option('control-token'), this.environment),
     )
+  }
+
+  async target(given: string | undefined): Promise<Target> {
+    const target = await chooseTarget(given, this.environment)
+    this.guard?.checkProject(target)
+    return target
   }
 
   operations(): Promise<Operations> {
@@ -96,10 +106,10 @@ export class LazyConnections implements Connections {
     const config = this.option('command-config')
     const { properties: given, ...overrides } = this.client
     const properties = config === undefined ? given : readClientConfig(config)
-    const text = await this.#bootstrap(properties)
+    const { bootstrap: text, broker } = await this.target(await this.#givenBootstrap(properties))
     const addresses = bootstrapAddresses(text)
     const { clock = systemClock, random = systemRandom } = overrides
-    const login = properties ?? (await localClientConfig(addresses, this.environment))
+    const login = properties ?? this.#localLogin(broker)
     const security = login && (await clientSecurity(login, { clock, random }))
     const options = {
       network: systemNetwork,
@@ -112,14 +122,20 @@ export class LazyConnections implements Connections {
     return { text, addresses, options }
   }
 
-  async #bootstrap(config?: ReadonlyMap<string, string>): Promise<string> {
+  /** Reads the client settings of this user's local broker, if it runs with `--tls` or `--user`. */
+  #localLogin(broker: Target['broker']): ClientProperties | undefined {
+    if (!broker?.state.logins) return undefined
+    this.guard?.checkLogin(broker.state)
+    return readClientConfig(broker.state.logins[0]!.properties)
+  }
+
+  async #givenBootstrap(config?: ClientProperties): Promise<string | undefined> {
     if (this.#usesControlApi) {
       // An isolated broker accepts clients, but has stale metadata and records.
       const { currentServers, bootstrapServers } = await this.api.get<Of<typeof Health>>('/health')
       return currentServers ?? bootstrapServers
     }
-    const given = this.option('bootstrap')
-    return resolveBootstrap(given ?? config?.get('bootstrap.servers'), this.environment)
+    return this.option('bootstrap') ?? config?.get('bootstrap.servers')
   }
 }
 
@@ -128,6 +144,9 @@ export class LazyConnections implements Connections {
  * @param isGiven whether an option has specified it, which need not be `--bootstrap`
  */
 export function unreachableHint(bootstrap: string, isGiven: boolean): string | undefined {
+  if (!isGiven && findEnclosingProject() !== undefined) {
+    return "start this project's broker with samsa up, or specify one with --bootstrap HOST:PORT"
+  }
   if (bootstrap === DEFAULT_ADDRESS) {
     if (isGiven) return 'start a broker with samsa start'
     return 'start a broker with samsa start, or specify one with --bootstrap HOST:PORT'

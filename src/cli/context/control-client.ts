@@ -73,6 +73,10 @@ export class ControlClient {
       ...(body === undefined ? {} : { body: body instanceof Buffer ? body : JSON.stringify(body) }),
     })
     const text = await response.text()
+    if (response.status === 401 && !response.headers.has(API_HEADER)) {
+      const advice = "pass the one from its console's URL with --control-token"
+      throw new ControlApiError(`the server at ${this.url} requires a token: ${advice}`, undefined)
+    }
     if (!response.headers.has(API_HEADER)) {
       const problem = `the server at ${this.url} is not a samsa control API`
       throw new ControlApiError(`${problem} (status ${response.status})`, undefined)

@@ -32,9 +32,17 @@ export function registryUrl(text: string, option = '--schema-registry'): string 
   const url = text.includes('://')
     ? text
     : `http://${/^\d+$/.test(text) ? '127.0.0.1:' : ''}${text}`
-  if (/^https?:/i.test(url) && URL.canParse(url)) return url
   // The text may contain a password.
-  throw new UsageError(`${option}: expected a URL such as http://localhost:8081`)
+  if (!/^https?:/i.test(url) || !URL.canParse(url)) {
+    throw new UsageError(`${option}: expected a URL such as http://localhost:8081`)
+  }
+  const { username, password } = new URL(url)
+  try {
+    decodeURIComponent(`${username}:${password}`)
+  } catch {
+    throw new UsageError(`${option}: percent-encode the user and the password; write % as %25`)
+  }
+  return url
 }
 
 /** @throws Error that names the file */

@@ -6,36 +6,13 @@ import type { NetworkAddress } from '../../env/net/network.js'
 import { parseProperties } from '../../protocol/java/properties.js'
 import type { Environment } from '../parsing/environment.js'
 import { UsageError } from '../parsing/usage.js'
-import { DEFAULT_ADDRESS, DEFAULT_HOST, DEFAULT_PORT } from './default-address.js'
-import { projectPort } from './project-discovery.js'
+import { DEFAULT_HOST, DEFAULT_PORT } from './default-address.js'
 
-const BOOTSTRAP_VARIABLE = 'SAMSA_BOOTSTRAP'
-/** The alias that applies when no address is specified. */
-const DEFAULT_ALIAS = 'default'
 /** Kafka's clients ignore a prefix such as `PLAINTEXT://`. With an HTTP scheme, it is a mistake. */
 const LISTENER_NAME = /^(?!https?:)[\w.%-]+:\/\//
 const FILE = 'samsa/brokers.properties'
 /** The alias file's path as shown in messages. */
 export const ALIAS_FILE = `~/.config/${FILE}`
-
-/**
- * Resolves the comma-separated bootstrap addresses from the command line, the environment, the project file
- * or the alias file.
- *
- * @param given addresses or an alias
- * @throws Error if the alias file or the project file is invalid
- */
-export async function resolveBootstrap(
-  given: string | undefined,
-  environment: Environment,
-): Promise<string> {
-  const text = given ?? environment[BOOTSTRAP_VARIABLE]
-  const aliases = readAliases(environment)
-  if (text) return aliases.get(text) ?? text
-  const port = await projectPort()
-  if (port !== undefined) return `${DEFAULT_HOST}:${port}`
-  return aliases.get(DEFAULT_ALIAS) ?? DEFAULT_ADDRESS
-}
 
 /** @throws UsageError for an invalid address */
 export function bootstrapAddresses(text: string): readonly NetworkAddress[] {
@@ -60,7 +37,7 @@ function withDefaults(given: string): string {
 }
 
 /** Reads the user's aliases, such as `staging=kafka1:9092,kafka2:9092`. */
-function readAliases(environment: Environment): ReadonlyMap<string, string> {
+export function readAliases(environment: Environment): ReadonlyMap<string, string> {
   const { XDG_CONFIG_HOME, HOME, USERPROFILE } = environment
   const home = HOME ?? USERPROFILE
   const folder = XDG_CONFIG_HOME || (home && `${home}/.config`)

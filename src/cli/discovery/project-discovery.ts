@@ -6,9 +6,30 @@ import { DEFAULT_PORT } from './default-address.js'
 export const PROJECT_FILE = 'samsa.config.yaml'
 const FILE_NAMES = [PROJECT_FILE, 'samsa.config.yml']
 
+/** The project that a broker was started for. */
+export interface BrokerProject {
+  /** The directory of its file or, without a file, the one in which the broker was started. */
+  readonly directory: string
+  /** An absolute path. */
+  readonly file: string | undefined
+  /** The digests of that file and of the files that it names, by absolute path. */
+  readonly digests: Readonly<Record<string, string>>
+  /** Whether the broker can have flags that `samsa up` would not pass. */
+  readonly hasFlags: boolean
+}
+
+/** Returns the path of a directory's project file, if it has one. */
+export const projectFileIn = (directory: string): string | undefined =>
+  FILE_NAMES.map((name) => join(directory, name)).find((path) => namedPathType(path) !== undefined)
+
+/** Returns the directory of the enclosing project, or else the working directory. */
+export function projectDirectory(): string {
+  const file = findEnclosingProject()
+  return file === undefined ? process.cwd() : dirname(file)
+}
+
 /** Returns the name of the working directory's project file, if it has one. */
-export const findProjectFile = (): string | undefined =>
-  FILE_NAMES.find((name) => namedPathType(name) !== undefined)
+export const findProjectFile = (): string | undefined => projectFileIn('')
 
 /**
  * Returns the absolute path of the nearest project file, in the working directory or a parent. The search

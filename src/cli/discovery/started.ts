@@ -1,3 +1,5 @@
+import type { LocalBrokers } from '../../observe/local-broker.js'
+
 /** Absolute paths of one user's client configuration files. */
 export interface LoginFiles {
   /** Null for a broker without users. */
@@ -33,5 +35,9 @@ export interface Started {
 export interface StartResult extends Started {
   /** Undefined for a cluster. */
   readonly nodeId?: string | undefined
+  /** Whether ACLs can hide resources from the first login. */
+  readonly isLoginRestricted?: boolean | undefined
+  /** Returns the brokers; undefined if this process runs none. */
+  readonly running?: (() => LocalBrokers) | undefined
   close(): Promise<void>
 }

@@ -32,15 +32,6 @@ export function listStateDirectories(disk: Disk, environment: Environment): read
   })
 }
 
-/** Returns the existing state directories with this name. */
-export function findStateDirectories(
-  disk: Disk,
-  name: string,
-  environment: Environment,
-): readonly string[] {
-  return listStateDirectories(disk, environment).filter((path) => path.endsWith(`/${name}`))
-}
-
 /**
  * Creates a private state directory in the user's home or, if that fails, in the temporary directory.
  *

@@ -18,8 +18,8 @@ import { singleNodeProperties } from '../../metadata/config/defaults.js'
 import type { ControllerServer } from '../../node/controller-server.js'
 import { DEFAULT_MEMORY_BYTES, MEMORY_DIRECTORY } from '../../node/node-properties.js'
 import { META_PROPERTIES_FILE } from '../../storage/file-names.js'
-import { BACKGROUND_VARIABLE } from '../discovery/background-broker.js'
 import { bootstrapAddresses } from '../discovery/bootstrap.js'
+import { BACKGROUND_VARIABLE } from '../discovery/broker-record.js'
 import type { Started } from '../discovery/started.js'
 import { NODE_VARIABLE } from '../terminal/log.js'
 import type { StartArguments } from './options/arguments.js'
@@ -56,7 +56,7 @@ export async function startBrokerProcesses(
   options: BrokerProcessOptions,
 ): Promise<Started & { close(): Promise<void> }> {
   const { brokers, logger, onFailure } = options
-  if (!options.args.memory) checkClusterDirectory(options.directory, brokers, logger)
+  if (!options.args.memory) checkClusterDirectory(options.directory, brokers, 1, logger)
   clusterSettings(options, 0).reportOverridden(logger)
   const controller = await startController(options)
   const processes = idsFrom(0, brokers).map((id) => startBroker(options, controller, id))

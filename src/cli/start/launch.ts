@@ -1,22 +1,29 @@
+import { resolve } from 'node:path'
 import { NodeDisk } from '../../env/disk/node-disk.js'
 import { startDetached } from '../../env/process/child-processes.js'
+import { PARENT_VARIABLE, terminate } from '../../env/process/processes.js'
 import { randomUuid, systemRandom } from '../../env/random.js'
 import { pause, systemClock } from '../../env/time/clock.js'
 import {
   BACKGROUND_VARIABLE,
-  BackgroundBroker,
-  type BackgroundState,
-} from '../discovery/background-broker.js'
+  BrokerRecord,
+  type BrokerState,
+  logFileIn,
+} from '../discovery/broker-record.js'
+import type { Started } from '../discovery/started.js'
 import { createStateDirectory } from '../discovery/state-directory.js'
 import type { Environment } from '../parsing/environment.js'
+import { exitProcess, onStopSignal } from '../terminal/signals.js'
 import { printWarning } from '../terminal/terminal.js'
 
 const POLL_MS = 10
 /** A log line about a seed. It often asks for an action, so the user must see it without `samsa logs`. */
 const SEED_WARNING = / WARN: (.*) \{(?:"node":\d+,)?"seed":true\}$/gm
+/** The command's format for an error, with its indented lines of advice. */
+const ERROR = /^samsa: (?!warning: )(.*(?:\n {2}To .*)*)/m
 
 /**
- * Starts a background broker and resolves when it is ready.
+ * Starts a background broker and resolves when it is ready. Until then, a stop signal also ends the broker.
  *
  * @param args its command line, without `--background`
  * @throws Error with the broker's own message if it fails to start
@@ -24,40 +31,43 @@ const SEED_WARNING = / WARN: (.*) \{(?:"node":\d+,)?"seed":true\}$/gm
 export async function launch(
   args: readonly string[],
   environment: Environment,
-): Promise<BackgroundState> {
+): Promise<BrokerState> {
   const disk = new NodeDisk()
+  let signalExitCode: number | undefined
+  onStopSignal((exitCode) => {
+    signalExitCode = exitCode
+    if (child.exitCode === undefined) terminate(child.pid)
+  })
   const directory = createStateDirectory(disk, randomUuid(systemRandom), environment)
-  const broker = new BackgroundBroker(disk, directory)
-  const child = startDetached(args, broker.logFile, { [BACKGROUND_VARIABLE]: directory })
-  const readLog = (): string => disk.readFile(broker.logFile)?.toString('utf8') ?? ''
-  for (;;) {
-    const { state } = broker
-    if (state !== undefined) {
-      await removeCrashed(disk, environment, state)
+  const child = startDetached(args, logFileIn(directory), {
+    [BACKGROUND_VARIABLE]: directory,
+    [PARENT_VARIABLE]: `${process.pid}`,
+  })
+  const readLog = (): string => disk.readFile(logFileIn(directory))?.toString('utf8') ?? ''
+  while (child.exitCode === undefined) {
+    const record = BrokerRecord.read(directory)
+    if (record !== undefined && signalExitCode === undefined) {
       child.release()
       for (const [, warning] of readLog().matchAll(SEED_WARNING)) printWarning(warning!)
-      return state
-    }
-    if (child.exitCode !== undefined) {
-      const log = readLog()
-      broker.remove()
-      throw new Error(
-        /^samsa: (.*)$/m.exec(log)?.[1] ?? (log.trim() || 'the broker exited during startup'),
-      )
+      return record.state
     }
     await pause(systemClock, POLL_MS)
   }
+  const log = readLog()
+  disk.remove(directory)
+  if (signalExitCode !== undefined) exitProcess(signalExitCode)
+  const error = ERROR.exec(log)?.[1]?.replaceAll('\n  ', '\n')
+  throw new Error(error ?? (log.trim() || 'the broker exited during startup'))
 }
 
-/** Removes the state of crashed brokers that used the same address. */
-async function removeCrashed(
-  disk: NodeDisk,
-  environment: Environment,
-  { pid, addresses }: BackgroundState,
-) {
-  for (const each of BackgroundBroker.all(disk, environment)) {
-    const { state } = each
-    if (state?.addresses !== addresses || state.pid === pid) continue
-    if (!(await each.isRunning())) each.remove()
-  }
-}
+/** Converts a published state for the startup message. */
+export const startedOf = (state: BrokerState): Started => ({
+  addresses: state.addresses,
+  directories: state.directories?.map((path) => resolve(state.workingDirectory ?? '', path)),
+  controlUrl: state.controlUrl ?? undefined,
+  consoleUrl: state.consoleUrl,
+  schemaRegistryUrl: state.schemaRegistryUrl ?? undefined,
+  logins: state.logins ?? undefined,
+  joinFile: state.joinFile,
+  servesClients: true,
+})

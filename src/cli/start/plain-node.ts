@@ -23,6 +23,7 @@ import { registrySettings } from '../../metadata/config/schema-validation.js'
 import { ControllerServer } from '../../node/controller-server.js'
 import { advertisedHostName, type NodeConfiguration } from '../../node/node-properties.js'
 import { openExecutor } from '../../node/open-executor.js'
+import type { LocalBrokers } from '../../observe/local-broker.js'
 import type { RegistryServer } from '../../schema-registry/http/registry-server.js'
 import { LazyRegistry } from '../../schema-registry/lazy-registry.js'
 import { StartupTopics, seedOfTopics } from './image/startup-topics.js'
@@ -55,6 +56,8 @@ export interface NodeListeners {
   readonly controlUrl?: string | undefined
   readonly consoleUrl?: string | undefined
   readonly schemaRegistry?: { readonly url: string } | undefined
+  /** Undefined for a controller. */
+  readonly running?: () => LocalBrokers
   close(): Promise<void>
 }
 
@@ -122,6 +125,7 @@ export async function startPlainBroker(options: PlainBrokerOptions): Promise<Nod
       endpoints: running.server.endpoints,
       consoleUrl: server?.consoleUrl,
       schemaRegistry,
+      running: () => node.running,
       close: async () => {
         await server?.close()
         await close()

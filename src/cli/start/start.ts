@@ -16,15 +16,17 @@ import type { CliNodeOptions } from '../../harness/nodes/broker-parts.js'
 import type { BrokerSecurity } from '../../harness/nodes/security/broker-security.js'
 import { isStrict } from '../../harness/options/profiles.js'
 import type { BrokerOptions, ClusterOptions } from '../../harness/options/start-options.js'
+import type { LoadedSeed } from '../../harness/seed/loaded-seed.js'
+import { SeedComparison } from '../../harness/seed/seed-comparison.js'
+import { loadTrackedSeed } from '../../harness/seed/seed-file.js'
 import {
   DEFAULT_MEMORY_BYTES,
   entriesOf,
   type NodeConfiguration,
 } from '../../node/node-properties.js'
-import { openBackgroundHandle } from '../discovery/background-broker.js'
-import { publishConsoleUrl } from '../discovery/console-discovery.js'
 import { resolveControlToken } from '../discovery/control-token.js'
 import { DEFAULT_PORT } from '../discovery/default-address.js'
+import { describeDifferences } from '../discovery/project-changes.js'
 import type { StartResult } from '../discovery/started.js'
 import { createLogger, NODE_VARIABLE } from '../terminal/log.js'
 import { exitProcess, Signals } from '../terminal/signals.js'
@@ -34,6 +36,7 @@ import {
   isStdoutTerminal,
   print,
 } from '../terminal/terminal.js'
+import { withConflictingProject } from './conflicts.js'
 import { withFileVariables } from './image/bitnami.js'
 import {
   limitReplicas,
@@ -42,7 +45,7 @@ import {
   seedOfTopics,
 } from './image/startup-topics.js'
 import { checkVolumes } from './image/volumes.js'
-import { isSecured, type StartArguments } from './options/arguments.js'
+import { DEFAULT_CLUSTER_DIR, isSecured, type StartArguments } from './options/arguments.js'
 import { buildConfiguration } from './options/configuration.js'
 import {
   containerLogLevel,
@@ -50,13 +53,13 @@ import {
   selectClusterId,
   startedLines,
 } from './options/container.js'
+import { OwnRecord } from './own-record.js'
 import { type NodeListeners, startPlainBroker, startPlainController } from './plain-node.js'
+import { withProjectData } from './project-data.js'
 import type { SecuredStartOptions } from './security/start-secured.js'
 import { welcome } from './welcome.js'
 
 const FAILED = 1
-/** Separate from the single-node directory, which has a different layout. */
-const DEFAULT_CLUSTER_DIR = 'samsa-cluster'
 
 /**
  * Runs a broker, controller or cluster until a signal stops it, or until it fails without a control API that
@@ -69,9 +72,10 @@ const DEFAULT_CLUSTER_DIR = 'samsa-cluster'
 export async function start(given: StartArguments, onStarted: () => void): Promise<number> {
   ignoreClosedOutput()
   const args = await withRelease(given.container ? withContainerOptions(given) : given)
-  const background = await openBackgroundHandle(process.env)
+  const record = new OwnRecord(process.env)
+  if (record.isBackground) await record.open()
   const level = args.logLevel ?? (isStderrTerminal() ? 'warn' : 'info')
-  const format = background !== undefined ? 'text' : isStderrTerminal() ? 'coloured' : 'json'
+  const format = record.isBackground ? 'text' : isStderrTerminal() ? 'coloured' : 'json'
   const baseLogger = createLogger(level, format)
   const { [NODE_VARIABLE]: node } = process.env
   const logger = node === undefined ? baseLogger : withFields(baseLogger, { node: Number(node) })
@@ -88,32 +92,75 @@ export async function start(given: StartArguments, onStarted: () => void): Promi
     // With the control API, a test can restart the broker, for example after a disk-full fault.
     if (args.controlPort === undefined || isDirectoryRemoved(error)) fail(FAILED)
   }
-  const started = await (args.brokers === undefined
-    ? startNode(args, logger, onFailure)
-    : startBrokers(args, args.brokers, logger, onFailure))
+  if (record.isBackground) {
+    // No command could find a broker whose launcher was killed while it waited.
+    void parentEnded(systemClock).then(() => {
+      if (signals.isReady) return
+      record.remove()
+      exitProcess(FAILED)
+    })
+  }
+  const started = await startAndPublish(args, record, logger, onFailure)
   signals.isReady = true
   onStarted()
   const place = isStdoutTerminal() ? 'foreground' : undefined
   const { projectNote } = args
   for (const line of welcome({ ...started, projectNote }, process.env, place)) print(line)
   if (args.container) for (const line of startedLines(started.nodeId)) print(line)
-  // Do not record consoles of ephemeral ports: they are not looked up, and killed brokers would accumulate.
-  const isDiscoverable = args.port !== 0 || background !== undefined
-  const unpublish =
-    isDiscoverable && started.consoleUrl !== undefined
-      ? publishConsoleUrl(started.addresses, started.consoleUrl, process.env)
-      : undefined
-  background?.publish(started)
   const closeHealthSocket = await reportHealth(logger)
-  const requested = background?.stopRequested().then(() => 0) ?? failed
+  const requested = record.stopRequested().then(() => 0)
   const exitCode = await Promise.race([signals.stopped, failed, orphaned, requested])
-  unpublish?.()
   closeHealthSocket?.()
   await started.close()
   logger.info({}, 'stopped')
   // After a failure, `samsa logs` must still show the cause.
-  if (exitCode !== FAILED) background?.remove()
+  if (exitCode !== FAILED || !record.isBackground) record.remove()
   return exitCode
+}
+
+async function startAndPublish(
+  args: StartArguments,
+  record: OwnRecord,
+  logger: Logger,
+  onFailure: (error?: Error) => void,
+): Promise<StartResult> {
+  const isTracked = args.project?.file !== undefined || (args.seeds.length > 0 && !args.memory)
+  const tracked = isTracked ? await Promise.all(args.seeds.map(loadTrackedSeed)) : undefined
+  const loaded = { ...args, seeds: tracked ?? args.seeds }
+  let started: StartResult | undefined
+  try {
+    started = await withProjectData(args, logger, () =>
+      args.brokers === undefined
+        ? startNode(loaded, record, logger, onFailure)
+        : startBrokers(loaded, args.brokers, record, logger, onFailure),
+    )
+    await publish(args, started, tracked, record, logger)
+    return started
+  } catch (error) {
+    await started?.close()
+    throw await withConflictingProject(error, args.project, process.env)
+  }
+}
+
+/** Reports how the data differs from the tracked seeds, and writes the broker's record. */
+async function publish(
+  args: StartArguments,
+  started: StartResult,
+  tracked: readonly LoadedSeed[] | undefined,
+  record: OwnRecord,
+  logger: Logger,
+): Promise<void> {
+  const comparison =
+    tracked && started.running && (await SeedComparison.open(started.running, tracked))
+  // Unlike a project file, the seeds on a command line need not describe all data.
+  const isProject = args.project?.file !== undefined
+  const compare = () =>
+    (comparison?.differences() ?? []).filter(({ kind }) => isProject || kind !== 'leftover')
+  const state = { ...record.stateOf(args, started), differences: compare() }
+  const warning = describeDifferences(state)
+  if (warning !== undefined) logger.warn({ seed: true }, warning)
+  await record.publish(state, args)
+  if (comparison !== undefined) void record.refresh(compare, logger)
 }
 
 /** Opens the socket that the image's health check reads. Returns a function that closes it. */
@@ -152,6 +199,7 @@ async function withRelease(args: StartArguments): Promise<StartArguments> {
 
 async function startNode(
   args: StartArguments,
+  record: OwnRecord,
   logger: Logger,
   onFailure: (error?: Error) => void,
 ): Promise<StartResult> {
@@ -170,7 +218,7 @@ async function startNode(
     ? limitReplicas(parseStartupTopics(process.env), configuration, logger)
     : []
   for (const warning of configuration.warnings) logger.warn({}, warning)
-  const place = { directory: directories?.[0], configuration, logger }
+  const place = { directory: directories?.[0], configuration, logger, record }
   return withSecurity(args, place, async (security, properties = configuration.properties) => {
     const bindsAllInterfaces = args.container && args.controlPort === undefined
     // Containers that connect to the broker also need the schema registry.
@@ -230,6 +278,7 @@ function describeListeners(
     controlUrl: running.controlUrl,
     consoleUrl: running.consoleUrl,
     schemaRegistryUrl: running.schemaRegistry?.url,
+    running: running.running,
     close: () => running.close(),
   }
 }
@@ -247,7 +296,7 @@ function reportVolumes(
 /** Calls `run` with the credentials and complete node properties for `--tls` and `--user`, if given. */
 async function withSecurity(
   args: StartArguments,
-  options: SecuredStartOptions,
+  { record, ...options }: Omit<SecuredStartOptions, 'openStateDirectory'> & { record: OwnRecord },
   run: (
     security?: BrokerSecurity,
     properties?: ReadonlyMap<string, string>,
@@ -255,12 +304,13 @@ async function withSecurity(
 ): Promise<StartResult> {
   if (!isSecured(args)) return run()
   const { startSecured } = await import('./security/start-secured.js')
-  return startSecured(args, options, run)
+  return startSecured(args, { ...options, openStateDirectory: () => record.open() }, run)
 }
 
 async function startBrokers(
   args: StartArguments,
   brokers: number,
+  record: OwnRecord,
   logger: Logger,
   onFailure: (error?: Error) => void,
 ): Promise<StartResult> {
@@ -282,26 +332,31 @@ async function startBrokers(
   }
   const { clusterId, faults, brokerPorts: ports } = args
   const directory = memory ? undefined : absolutePath(dataDir)
-  return withSecurity(args, { directory, configuration: undefined, logger }, async (security) => {
-    const cluster = await TestCluster.start(options, loadConsole, {
-      clusterId,
-      faults,
-      ports,
-      security,
-      onFailure,
-    })
-    cluster.isolated.onStart = joinExploration
-    await joinExploration(cluster)
-    return {
-      addresses: cluster.bootstrapServers,
-      directories: memory ? undefined : [dataDir],
-      servesClients: true,
-      schemaRegistryUrl: cluster.schemaRegistry?.url,
-      controlUrl: cluster.controlUrl,
-      consoleUrl: cluster.consoleUrl,
-      close: () => cluster.close(),
-    }
-  })
+  return withSecurity(
+    args,
+    { directory, configuration: undefined, logger, record },
+    async (security) => {
+      const cluster = await TestCluster.start(options, loadConsole, {
+        clusterId,
+        faults,
+        ports,
+        security,
+        onFailure,
+      })
+      cluster.isolated.onStart = joinExploration
+      await joinExploration(cluster)
+      return {
+        addresses: cluster.bootstrapServers,
+        directories: memory ? undefined : [dataDir],
+        servesClients: true,
+        schemaRegistryUrl: cluster.schemaRegistry?.url,
+        controlUrl: cluster.controlUrl,
+        consoleUrl: cluster.consoleUrl,
+        running: () => cluster.parts.running,
+        close: () => cluster.close(),
+      }
+    },
+  )
 }
 
 /** Starts a broker with the test features, which are loaded only here. */
@@ -327,7 +382,14 @@ async function startTestBroker(
     remaining.close()
     return broker.close()
   }
-  return { endpoints, controlUrl, consoleUrl, schemaRegistry, close }
+  return {
+    endpoints,
+    controlUrl,
+    consoleUrl,
+    schemaRegistry,
+    running: () => broker.parts.running,
+    close,
+  }
 }
 
 /** Selects the options that both a test broker and a cluster take. */

@@ -12,7 +12,7 @@ import type { Environment } from '../parsing/environment.js'
 export function welcome(
   started: Started,
   environment: Environment,
-  mode: 'foreground' | 'background' | undefined,
+  mode: 'foreground' | 'background' | 'up' | undefined,
 ): readonly string[] {
   const { addresses, servesClients, schemaRegistryUrl, controlUrl, consoleUrl } = started
   const { logins = [], joinFile, otherAddresses = [] } = started
@@ -43,7 +43,11 @@ export function welcome(
     )
   }
   if (logins[0] !== undefined) lines.push(...clientExamples(first!, logins[0]))
-  lines.push(mode === 'foreground' ? 'Stop it: Ctrl-C' : `Stop it: ${samsa} stop`)
+  lines.push(
+    mode === 'foreground'
+      ? 'Stop it: Ctrl-C'
+      : `Stop it: ${samsa} ${mode === 'up' ? 'down' : 'stop'}`,
+  )
   return lines
 }
 
@@ -65,7 +69,7 @@ function dataLocation({ directories }: Started): string {
 }
 
 /** Returns a path relative to the working directory if it is inside it, unless that is the root. */
-function displayPath(directory: string): string {
+export function displayPath(directory: string): string {
   const here = process.cwd()
   const path = relative(here, directory)
   return path.startsWith('..') || here === parse(here).root ? resolve(directory) : path || '.'

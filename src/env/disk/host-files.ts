@@ -102,3 +102,6 @@ export function isOwnPath(path: string): boolean {
   const user = process.getuid?.()
   return user === undefined || fs.lstatSync(path).uid === user
 }
+
+/** Resolves the symbolic links of an existing path. @throws NodeJS.ErrnoException */
+export const realPath = (path: string): string => fs.realpathSync(path)

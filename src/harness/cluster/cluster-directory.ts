@@ -3,8 +3,11 @@ import type { Disk } from '../../env/disk/disk.js'
 import { NodeDisk } from '../../env/disk/node-disk.js'
 import type { Logger } from '../../env/logger.js'
 import { storedNodeId } from '../../node/node-properties.js'
+import { METADATA_DIRECTORY } from '../../raft/quorum.js'
+import { readConfiguredVoterIds } from '../../raft/quorum-state-file.js'
 import { haveConflictingBatches, readStoredReplica } from '../../raft/stored-replica.js'
 import { META_PROPERTIES_FILE } from '../../storage/file-names.js'
+import { counted } from '../../util/format.js'
 import { FIRST_CONTROLLER, machineOf } from './cluster-settings.js'
 
 /**
@@ -13,7 +16,12 @@ import { FIRST_CONTROLLER, machineOf } from './cluster-settings.js'
  * @throws Error with a user-facing message if a new, empty cluster would hide its data, or if the nodes'
  *   directories do not belong together
  */
-export function checkClusterDirectory(directory: string, brokers: number, logger: Logger): void {
+export function checkClusterDirectory(
+  directory: string,
+  brokers: number,
+  controllers: number,
+  logger: Logger,
+): void {
   const disk = new NodeDisk()
   const path = absolutePath(directory)
   const names = (disk.list(path) ?? []).map(({ name }) => name)
@@ -35,6 +43,8 @@ export function checkClusterDirectory(directory: string, brokers: number, logger
       `${path}/${machineOf(FIRST_CONTROLLER)} is missing or empty, and held the cluster's metadata. Restore it, or use another directory for a new cluster.`,
     )
   }
+  const mismatch = findControllerMismatch(path, controllers)
+  if (mismatch !== undefined) throw new Error(mismatch)
   const startedIds = brokerIds.filter((id) => id < brokers)
   for (const id of startedIds) requireOwnDirectory(disk, path, id)
   const directoryOf = (id: number): string => `${path}/${machineOf(id)}`
@@ -44,6 +54,14 @@ export function checkClusterDirectory(directory: string, brokers: number, logger
     {},
     `${path} was used with ${stored} brokers. With ${brokers}, partitions whose in-sync replicas are on the others have no leader. Start with --brokers ${stored}. To shrink the cluster, then run samsa brokers empty for the others, stop it, and remove their directories`,
   )
+}
+
+/** Describes an attempt to add controllers. The new, empty ones could elect a leader that lacks the metadata. */
+export function findControllerMismatch(path: string, controllers: number): string | undefined {
+  const quorum = `${path}/${machineOf(FIRST_CONTROLLER)}/${METADATA_DIRECTORY}`
+  const stored = readConfiguredVoterIds(new NodeDisk(), quorum)?.length
+  if (!stored || controllers <= stored) return undefined
+  return `${path} holds a cluster with ${counted(stored, 'controller')}, and its quorum cannot grow to ${controllers}. Set "controllers: ${stored}", or use another directory.`
 }
 
 function requireOwnDirectory(disk: Disk, path: string, id: number): void {

@@ -72,7 +72,7 @@ export class ClusterParts implements Instrumented {
     const { port = 0, config = {}, racks = [] } = options
     this.#options = options
     if (options.directory)
-      checkClusterDirectory(options.directory, brokers, loggerOf(options.logger))
+      checkClusterDirectory(options.directory, brokers, controllers, loggerOf(options.logger))
     this.#livenessClock = new LivenessClock(
       LIVENESS_TICK_MS[profile === 'kafka' ? 'kafka' : 'test'],
     )

@@ -19,7 +19,19 @@ export const OPERATIONS = {
   twoPhaseCommit: 'TWO_PHASE_COMMIT',
 } as const
 type KafkaOperation = (typeof OPERATIONS)[keyof typeof OPERATIONS]
-export type AclOperationName = keyof typeof OPERATIONS | KafkaOperation
+export type AclOperationName =
+  | keyof typeof OPERATIONS
+  | Capitalize<keyof typeof OPERATIONS>
+  | KafkaOperation
+
+/** Operations by each spelling, including that of `kafka-acls` and Strimzi, such as `DescribeConfigs`. */
+export const OPERATION_SPELLINGS: ReadonlyMap<string, KafkaOperation> = new Map(
+  Object.entries(OPERATIONS).flatMap(([name, operation]) =>
+    [name, name[0]!.toUpperCase() + name.slice(1), operation].map(
+      (each) => [each, operation] as const,
+    ),
+  ),
+)
 
 /** Resource names and their Kafka resource types. */
 const RESOURCES = {
@@ -165,8 +177,8 @@ function decisionsIn(
 
 function operationsOf(rule: AclFilter, names: AclRule['allow'] = []): readonly KafkaOperation[] {
   return [names].flat().map((name) => {
-    const found = Object.entries(OPERATIONS).find((known) => (known as string[]).includes(name))
-    if (found !== undefined) return found[1]
+    const found = OPERATION_SPELLINGS.get(name)
+    if (found !== undefined) return found
     throw wrong(
       rule,
       `unknown operation ${name}. Valid operations: ${Object.keys(OPERATIONS).join(', ')}`,

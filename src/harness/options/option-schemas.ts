@@ -13,7 +13,7 @@ import {
   oneOf,
   text,
 } from '../../http/schema.js'
-import { type AclBinding, type AclRule, OPERATIONS } from './acl-rule.js'
+import { type AclBinding, type AclRule, OPERATION_SPELLINGS, OPERATIONS } from './acl-rule.js'
 import { PROFILE_NAMES } from './profiles.js'
 import { CLIENT_CERTIFICATES } from './security-options.js'
 import type { StartOptions } from './start-options.js'
@@ -24,7 +24,7 @@ export const CLOCKS = ['system', 'virtual'] as const
 
 const port = (description: string): JsonSchema => integer(description, 0, MAX_PORT)
 
-const Operation = oneOf(Object.entries(OPERATIONS).flat())
+const Operation = oneOf([...OPERATION_SPELLINGS.keys()])
 const Pattern = either(text('A name, or * for all.'), object({ prefix: text() }))
 const ACL_FIELDS: Record<keyof AclRule | keyof AclBinding, JsonSchema> = {
   user: text('A user name, or * for all users.'),

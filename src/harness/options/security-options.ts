@@ -51,7 +51,7 @@ export function checkSecurity(options: SecurityOptions & { readonly config?: obj
   for (const rule of acls) bindingsOf(rule)
   if ('listeners' in config && (tls !== false || users !== undefined)) {
     throw new TypeError(
-      'config.listeners cannot be combined with tls or users: configure security in config, or omit listeners',
+      'config.listeners cannot be combined with tls or users: configure security in config, or omit listeners. For clients in containers, a project file has the key dockerPort',
     )
   }
 }

@@ -22,14 +22,17 @@ import { bindingsOf } from '../options/acl-rule.js'
 import { findConflict } from '../options/conflicts.js'
 import { checkControlToken } from '../options/control-token.js'
 import { checkSecurity } from '../options/security-options.js'
-import type { StartOptions } from '../options/start-options.js'
 import { LATEST_VERSION, type SubjectSeeds, schemaContent } from '../seed/schema-seed.js'
 import type { Seed } from '../seed/seed.js'
+import type { ProjectOptions } from './project.js'
 
 const DIRECTORY_SETTING = /^(metadata\.)?log\.dirs?$/
 
 /** @throws TypeError */
-export function checkProjectOptions(options: StartOptions): void {
+export function checkProjectOptions({ dockerPort, ...options }: ProjectOptions): void {
+  if (dockerPort !== undefined && options.brokers !== undefined) {
+    throw new TypeError('dockerPort cannot be used with brokers')
+  }
   const { asVersion, users, acls = [], config = {} } = options
   checkAt('asVersion', () => releaseSettings(asVersion))
   if (users !== undefined) checkUsers(users)
@@ -71,7 +74,7 @@ function checkSetting(table: ConfigTable, name: string, value: string): void {
  */
 export async function checkProjectSeed(
   seed: Seed,
-  { asVersion }: StartOptions,
+  { asVersion }: ProjectOptions,
   earlier: readonly Seed[],
 ): Promise<void> {
   const table = {

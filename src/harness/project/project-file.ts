@@ -1,18 +1,25 @@
 // The loader of samsa.config.yaml, which every entry point uses.
+import { absolutePath } from '../../env/disk/absolute-path.js'
 import { namedPathType } from '../../env/disk/host-files.js'
 import { type UnknownField, validationError } from '../../http/schema.js'
 import { nearestName } from '../../metadata/config/nearest-name.js'
 import { plainValue } from '../../record-io/values/exact-records.js'
 import { isObject, type Json, JsonNumber } from '../../util/json.js'
 import { textOf } from '../../util/text.js'
-import type { StartOptions } from '../options/start-options.js'
+import { contentDigest } from '../seed/digests.js'
 import type { LoadedSeed } from '../seed/loaded-seed.js'
 import { checkSeed, type Seed } from '../seed/seed.js'
 import { MAX_MIB, readSeed, withFiles } from '../seed/seed-file.js'
 import { withLine } from '../seed/seed-lines.js'
-import { directoryOf, diskStorage, pathIn, requireFile } from '../seed/seed-storage.js'
+import {
+  directoryOf,
+  diskStorage,
+  pathIn,
+  requireFile,
+  type SeedStorage,
+} from '../seed/seed-storage.js'
 import { parseYaml } from '../seed/seed-yaml.js'
-import type { Project } from './project.js'
+import type { Project, ProjectOptions } from './project.js'
 import { checkProjectOptions, checkProjectSeed } from './project-checks.js'
 import { PROJECT_SCHEMA } from './project-schema.js'
 
@@ -22,7 +29,7 @@ const SEED_SECTION = /^(topics|groups|shareGroups|schemas)\b/
 
 /** A project file whose seeds have not been read. */
 export interface ProjectDocument {
-  readonly options: StartOptions
+  readonly options: ProjectOptions
   readonly seed: Seed | string | (Seed | string)[]
   readonly warnings: readonly string[]
   /** Adds the file and the line to a message that starts with a key's path. */
@@ -33,13 +40,16 @@ export interface ProjectDocument {
  * Reads and validates a project file and all files that it names.
  * @throws TypeError with the file and the line
  */
-export async function loadProject(path: string): Promise<Project> {
-  const document = await readProject(path)
+export async function loadProject(
+  path: string,
+  storage: SeedStorage = diskStorage,
+): Promise<Project> {
+  const document = await readProject(path, storage)
   const { options, seed } = document
   const seeds: LoadedSeed[] = []
   for (const [i, each] of [seed].flat().entries()) {
     const key = Array.isArray(seed) ? `seed[${i}]` : 'seed'
-    const loaded = await loadSeedAt(key, each, directoryOf(path), document)
+    const loaded = await loadSeedAt(key, each, directoryOf(path), storage, document)
     await checkProjectSeed(loaded, options, seeds).catch((error) => {
       throw located(error, loaded.locate!)
     })
@@ -48,9 +58,25 @@ export async function loadProject(path: string): Promise<Project> {
   return { path, options, seeds }
 }
 
+/** Like {@link loadProject}, but adds the digest of each file that it has read, by absolute path. */
+export async function loadProjectWithDigests(
+  path: string,
+): Promise<Project & { readonly digests: Readonly<Record<string, string>> }> {
+  const digests: Record<string, string> = {}
+  const read: SeedStorage['read'] = (file, maxMib) => {
+    const content = diskStorage.read(file, maxMib)
+    if (content !== undefined) digests[absolutePath(file)] = contentDigest(content)
+    return content
+  }
+  return { ...(await loadProject(path, { ...diskStorage, read })), digests }
+}
+
 /** Reads and validates only the project file itself. @throws TypeError with the file and the line */
-export async function readProject(path: string): Promise<ProjectDocument> {
-  const content = requireFile(diskStorage, path, MAX_MIB.yaml)
+export async function readProject(
+  path: string,
+  storage: SeedStorage = diskStorage,
+): Promise<ProjectDocument> {
+  const content = requireFile(storage, path, MAX_MIB.yaml)
   let locate = (message: string): string => `${path}: ${message}`
   try {
     const { json, outline, warnings } = await parseYaml(textOf(content))
@@ -69,8 +95,9 @@ export async function readProject(path: string): Promise<ProjectDocument> {
 const located = (error: unknown, locate: ProjectDocument['locate']): TypeError =>
   new TypeError(locate((error as Error).message), { cause: error })
 
-function validated(json: Json): StartOptions & Partial<Pick<ProjectDocument, 'seed'>> {
+function validated(json: Json): ProjectOptions & Partial<Pick<ProjectDocument, 'seed'>> {
   if (!isObject(json)) throw new TypeError('expected keys with values, such as "profile: fast"')
+  for (const key of ['users', 'iamUsers']) requireSecrets(key, json.get(key))
   const fields = plainValue(json) as Record<string, unknown>
   const error = validationError(PROJECT_SCHEMA, fields, '', unknownKey)
   // The path starts with a dot, because the root has no name.
@@ -83,6 +110,14 @@ function validated(json: Json): StartOptions & Partial<Pick<ProjectDocument, 'se
     )
   }
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== null))
+}
+
+/** Does not name the entry, because YAML reads `{alice:secret}` as one name without a value. */
+function requireSecrets(key: string, users: Json | undefined): void {
+  if (!isObject(users) || ![...users.values()].includes(null)) return
+  throw new TypeError(
+    `${key}: an entry has no password. Put a space after the colon, and the password in quotes`,
+  )
 }
 
 /** Keeps the digits of a number such as `4.0`. */
@@ -102,13 +137,14 @@ async function loadSeedAt(
   key: string,
   seed: Seed | string,
   directory: string,
+  storage: SeedStorage,
   { warnings, ...document }: ProjectDocument,
 ): Promise<LoadedSeed> {
   const locate = (message: string): string =>
     document.locate(SEED_SECTION.test(message) ? `${key}.${message}` : message)
   if (typeof seed === 'string') {
     const path = pathIn(directory, seed)
-    if (namedPathType(path) !== undefined) return readSeed(path, diskStorage)
+    if (namedPathType(path) !== undefined) return readSeed(path, storage)
     throw new TypeError(document.locate(`${key}: ${path}: no such file`))
   }
   let checked: Seed
@@ -117,5 +153,5 @@ async function loadSeedAt(
   } catch (error) {
     throw located(error, locate)
   }
-  return withFiles({ ...checked, warnings, locate }, directory, diskStorage)
+  return withFiles({ ...checked, warnings, locate }, directory, storage)
 }

@@ -1,4 +1,13 @@
-import { either, type JsonSchema, list, nullable, object, text } from '../../http/schema.js'
+import { MAX_PORT } from '../../env/net/address-text.js'
+import {
+  either,
+  integer,
+  type JsonSchema,
+  list,
+  nullable,
+  object,
+  text,
+} from '../../http/schema.js'
 import { OPTION_SCHEMAS } from '../options/option-schemas.js'
 import { SeedModel } from '../seed/seed-model.js'
 
@@ -19,6 +28,11 @@ export const PROJECT_SCHEMA = {
   title: 'samsa.config.yaml',
   ...sections({
     ...OPTION_SCHEMAS,
+    dockerPort: integer(
+      'The port at which local containers connect to host.docker.internal. Tests ignore it.',
+      0,
+      MAX_PORT,
+    ),
     seed: either(SeedOrPath, list(SeedOrPath), 'The initial topics, records, schemas and groups.'),
   }),
 }

@@ -3,16 +3,22 @@ import type { StartOptions } from '../options/start-options.js'
 import { CLUSTER_KEYS } from '../options/start-options.js'
 import type { LoadedSeed } from '../seed/loaded-seed.js'
 
+export interface ProjectOptions extends StartOptions {
+  /** The port of a listener for local containers. Only the command opens it. */
+  readonly dockerPort?: number
+}
+
 /** A validated project file. */
 export interface Project {
   readonly path: string
-  readonly options: StartOptions
+  readonly options: ProjectOptions
   readonly seeds: readonly LoadedSeed[]
 }
 
 /** Removes the ports and the directory, so that a test cannot collide with a developer's broker. */
 export function forTests(project: Project): Project {
-  const { port, directory, controlPort, controlToken, consolePort, ...rest } = project.options
+  const { port, dockerPort, directory, controlPort, controlToken, consolePort, ...rest } =
+    project.options
   const options: StartOptions = {
     profile: 'test',
     ...rest,

@@ -65,6 +65,14 @@ export const RULES = {
     remedy:
       'Set `advertised.listeners` to an address that clients can reach. For clients in containers, use `samsa start --docker-port PORT`.',
   },
+  'differs-from-project': {
+    tone: 'info',
+    title: 'Broker differs from its project file',
+    cause:
+      'A file was edited after the start, or the data directory has edited, expired or incomplete seed data.',
+    remedy:
+      '`samsa up` applies edited files. `samsa up --fresh` also renames the data directory, and loads the seed again.',
+  },
   'not-enough-replicas': {
     tone: 'bad',
     title: 'Too few in-sync replicas',

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Kafka, logLevel } from 'kafkajs'
 import t from 'tap'
@@ -92,10 +92,10 @@ t.test('samsa console finds the console of a broker by its client port', async (
   const states = readdirSync(join(directory, 'state/samsa'))
     .map((name) => join(directory, 'state/samsa', name, 'state.json'))
     .filter(existsSync)
-    .map((file) => readFileSync(file, 'utf8'))
-  const { pid } = JSON.parse(states[0]!)
+  const { pid } = JSON.parse(readFileSync(states[0]!, 'utf8'))
   t.teardown(() => isAlive(pid) && process.kill(pid, 'SIGKILL'))
-  t.notMatch(states[0], /token=/, 'files that others can read have no token')
+  t.equal(statSync(states[0]!).mode & 0o777, 0o600, 'others cannot read the token')
+  t.notMatch((await cli('status', '--json')).stdout, /token=/)
   const [, url] = /^its console is at (\S+\?token=\S+)$/m.exec(started.stdout)!
   const found = await cli('console', '--bootstrap', `localhost:${port}`)
   t.equal(found.stdout, `${url}\n`)

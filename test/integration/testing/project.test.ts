@@ -22,6 +22,7 @@ t.test("a test gets the file's content, but neither its ports nor its directory"
     port: ${taken}
     controlPort: ${taken}
     schemaRegistry: { port: ${taken} }
+    dockerPort: ${taken}
     directory: data
     config: { num.partitions: 3, listeners: 'PLAINTEXT://localhost:${taken}' }
     seed: [seeds/a.yaml, { topics: { b: { records: [{ key: 007, value: 1.50 }] } } }]`
@@ -222,4 +223,16 @@ t.test('a wrong way to name a project or a profile is explained', async (t) => {
   await t.rejects(startBroker({ config: 'samsa.config.yaml' as never }), /use the option project/)
   await t.rejects(loadProject(projectWith(t, '- a')), /expected keys with values/)
   t.throws(() => profileIn({ SAMSA_PROFILE: 'quick' }), /SAMSA_PROFILE=quick: expected one of/)
+})
+
+t.test('settings keep their text, and errors quote no password', async (t) => {
+  for (const rack of ['007', '0x1F', '+1', 'True']) {
+    const { options } = await loadProject(projectWith(t, `config: { broker.rack: ${rack} }`))
+    t.equal(options.config?.['broker.rack'], rack)
+  }
+  const passwords = [...'!*|>&'].map((first) => `\n  ada: ${first}hidden`)
+  for (const users of [...passwords, '{ada:hidden}', '{ ada: a,hidden }']) {
+    const message = /^(?!.*hidden).*in quotes/
+    await t.rejects(loadProject(projectWith(t, `users: ${users}`)), { message }, users)
+  }
 })

@@ -8,6 +8,7 @@ import type {
 import type { Of } from '../../../http/schema.js'
 import type { CommandForm } from '../../context/command.js'
 import { path } from '../../context/control-client.js'
+import { UsageError } from '../../parsing/usage.js'
 import { parseDuration } from '../../parsing/values.js'
 import { cell, table, timeText } from '../../terminal/table.js'
 import { seedCommand } from './seed.js'
@@ -62,8 +63,16 @@ export const brokerControlCommands: readonly CommandForm[] = [
   },
   {
     words: 'restart',
-    help: 'Restart the broker on the same port, keeping its data',
-    run: async ({ api }) => ({ json: await api.post('/restart'), lines: ['restarted'] }),
+    help: 'Restart the broker on the same port, keeping its data. To apply an edited project file, use samsa up',
+    run: async (call) => {
+      try {
+        return { json: await call.api.post('/restart'), lines: ['restarted'] }
+      } catch (error) {
+        if (error instanceof UsageError)
+          error.message += '. To apply an edited project file, run samsa up'
+        throw error
+      }
+    },
   },
 ]
 

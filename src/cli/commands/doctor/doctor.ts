@@ -10,9 +10,11 @@ import { listProblems, type Problem } from '../../../observe/diagnosis/problems.
 import type { CommandContext, CommandOutput } from '../../context/command.js'
 import { readClientConfig } from '../../context/command-config.js'
 import { controlUrl, hasControlUrl } from '../../context/control-client.js'
-import { bootstrapAddresses, resolveBootstrap } from '../../discovery/bootstrap.js'
-import { findConsoleUrl, withConsoleToken } from '../../discovery/console-discovery.js'
+import { bootstrapAddresses } from '../../discovery/bootstrap.js'
+import type { BrokerRecord } from '../../discovery/broker-record.js'
 import { resolveControlToken } from '../../discovery/control-token.js'
+import { findBrokerByConsole } from '../../discovery/local-brokers.js'
+import { describeChanges } from '../../discovery/project-changes.js'
 import { diagnosisLines } from './lines.js'
 import { connectionError, describeServer } from './probes.js'
 
@@ -36,38 +38,46 @@ export async function runDoctor(call: CommandContext): Promise<CommandOutput> {
 /** The advertised addresses are not probed, because the broker's clients can be in another network. */
 async function diagnoseByUrl(call: CommandContext): Promise<DoctorReport> {
   const url = `${controlUrl(call.value('control'), call.environment)}${CONSOLE_PATH}/`
-  const found = await fetchDiagnosis(withConsoleToken(url, call.environment), call)
+  const broker = await findBrokerByConsole(url, call.environment)
+  const found = await fetchDiagnosis(broker?.state.consoleUrl ?? url, call)
   if (found === undefined)
     throw new Error(`no samsa console with a diagnosis is reachable at ${url}`)
   const { brokers, ...diagnosis } = found
-  return { source: 'broker', ...diagnosis }
+  return withProjectNote({ source: 'broker', ...diagnosis }, broker)
 }
 
 async function diagnoseByAddress(call: CommandContext): Promise<DoctorReport> {
   const config = call.value('command-config')
   const given =
     call.value('bootstrap') ?? (config && readClientConfig(config).get('bootstrap.servers'))
-  const addresses = bootstrapAddresses(await resolveBootstrap(given, call.environment))
-  for (const address of addresses) {
-    const url = findConsoleUrl(address, call.environment)
-    const found = url === undefined ? undefined : await fetchDiagnosis(url, call)
-    if (found === undefined) continue
+  const { bootstrap, broker } = await call.target(given)
+  const addresses = bootstrapAddresses(bootstrap)
+  const url = broker?.state.consoleUrl
+  const found = url === undefined ? undefined : await fetchDiagnosis(url, call)
+  if (found !== undefined) {
     const { brokers, ...diagnosis } = found
-    return {
-      source: 'broker',
-      ...diagnosis,
-      problems: [...(await unreachable(brokers)), ...diagnosis.problems],
-    }
+    const problems = [...(await unreachable(brokers)), ...diagnosis.problems]
+    return withProjectNote({ source: 'broker', ...diagnosis, problems }, broker)
   }
   try {
-    return await diagnoseWithAdminRequests(call)
+    return withProjectNote(await diagnoseWithAdminRequests(call), broker)
   } catch (error) {
     const server = error instanceof UnreachableError && (await describeServer(addresses[0]!))
     throw server ? new Error(server, { cause: error }) : error
   }
 }
 
-/** Returns undefined if no console responds. A broker that has crashed leaves its URL behind. */
+function withProjectNote(report: DoctorReport, broker: BrokerRecord | undefined): DoctorReport {
+  const changes = broker === undefined ? [] : describeChanges(broker.state)
+  if (changes.length === 0) return report
+  const note = about(
+    { kind: 'Cluster', name: '', groups: [] },
+    finding('differs-from-project', changes.join('. ')),
+  )
+  return { ...report, notes: [...listProblems([note]), ...report.notes] }
+}
+
+/** Returns undefined if no console responds. */
 async function fetchDiagnosis(
   consoleUrl: string,
   call: CommandContext,

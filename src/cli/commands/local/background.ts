@@ -1,43 +1,30 @@
 import { currentDirectory } from '../../../env/disk/absolute-path.js'
 import { NodeDisk } from '../../../env/disk/node-disk.js'
-import { parseAddress } from '../../../env/net/address-text.js'
-import { isAlive } from '../../../env/process/processes.js'
 import { pause, systemClock } from '../../../env/time/clock.js'
-import type { CommandContext, CommandForm } from '../../context/command.js'
-import { BackgroundBroker } from '../../discovery/background-broker.js'
-import { removeStaleLogin } from '../../discovery/login-discovery.js'
-import { projectPort } from '../../discovery/project-discovery.js'
+import type { CommandContext, CommandForm, CommandOutput } from '../../context/command.js'
+import { BrokerRecord } from '../../discovery/broker-record.js'
+import { findProjectBroker } from '../../discovery/local-brokers.js'
+import { projectDirectory, projectPort } from '../../discovery/project-discovery.js'
+import { otherProjectOf } from '../../discovery/target.js'
+import type { Environment } from '../../parsing/environment.js'
 import { UsageError } from '../../parsing/usage.js'
 import { cell, table, timeText } from '../../terminal/table.js'
 
-const STOP_TIMEOUT_MS = 60_000
-const POLL_MS = 20
 const FOLLOW_POLL_MS = 200
 const READ_BYTES = 64 * 1024
 
 export const backgroundCommands: readonly CommandForm[] = [
   {
+    words: 'up',
+    help: "Run this project's broker in the background, or restart it if its files have changed. The project file can be in a parent directory.",
+    options: { fresh: { help: 'Rename the data directory, and start with only the seed' } },
+    run: async (call) => (await import('./up.js')).up(call),
+  },
+  { words: 'down', help: "Stop this project's background broker, and keep its data", run: down },
+  {
     words: 'status',
-    help: 'List background brokers',
-    run: async ({ environment }) => {
-      const all = BackgroundBroker.all(new NodeDisk(), environment)
-      const brokers = await Promise.all(
-        all.map(async (each) => ({
-          ...each.state!,
-          isRunning: await each.isRunning(),
-          logFile: each.logFile,
-        })),
-      )
-      const rows = brokers.map((each) => [
-        each.addresses,
-        each.isRunning ? 'running' : 'exited',
-        each.pid,
-        timeText(each.startedMs),
-        each.directories?.join(', ') ?? 'in memory',
-      ])
-      const names = ['ADDRESS', 'STATE', 'PROCESS', 'STARTED', 'DATA']
-      return { json: { brokers }, lines: table(names, rows) }
-    },
+    help: 'List background brokers, and their differences from their project files',
+    run: status,
   },
   {
     words: 'stop',
@@ -45,19 +32,14 @@ export const backgroundCommands: readonly CommandForm[] = [
     help: 'Stop a background broker',
     run: async (call) => {
       const broker = await selectBroker(call)
-      const { pid, addresses, workingDirectory } = broker.state!
-      const deadlineMs = systemClock.monotonicMs() + STOP_TIMEOUT_MS
-      const isRunning = await broker.isRunning()
-      if (isRunning) broker.requestStop()
-      while ((await broker.isRunning()) || (isRunning && isAlive(pid))) {
-        if (systemClock.monotonicMs() > deadlineMs)
-          throw new Error(`process ${pid} did not exit within ${STOP_TIMEOUT_MS} ms`)
-        await pause(systemClock, POLL_MS)
+      const { addresses, workingDirectory } = broker.state
+      const other = call.args.length === 0 ? otherProjectOf(broker) : undefined
+      if (other !== undefined) {
+        throw new Error(
+          `this project has no background broker, and ${addresses} belongs to the project in ${other}.\nTo stop that broker, run: samsa stop ${broker.clientPorts[0]}`,
+        )
       }
-      broker.remove()
-      for (const { port } of addresses.split(',').map(parseAddress)) {
-        await removeStaleLogin(port, call.environment)
-      }
+      const isRunning = await broker.stop()
       const text = isRunning
         ? `stopped ${cell(addresses)}`
         : `${cell(addresses)} had already exited`
@@ -78,6 +60,8 @@ export const backgroundCommands: readonly CommandForm[] = [
     },
     run: async (call) => {
       const broker = await selectBroker(call)
+      const other = call.args.length === 0 ? otherProjectOf(broker) : undefined
+      if (other !== undefined) call.notify(`this log belongs to the project in ${other}`)
       const log = new LogReader(broker.logFile, call.print)
       log.read()
       while (call.has('follow') && (await broker.isRunning())) {
@@ -89,32 +73,85 @@ export const backgroundCommands: readonly CommandForm[] = [
   },
 ]
 
+const backgroundBrokers = (environment: Environment): readonly BrokerRecord[] =>
+  BrokerRecord.all(environment).filter(({ state }) => state.isBackground)
+
+async function status({ environment, notify }: CommandContext): Promise<CommandOutput> {
+  const { changedFiles, describeChanges } = await import('../../discovery/project-changes.js')
+  const brokers = []
+  for (const record of BrokerRecord.all(environment)) {
+    // The output must not contain tokens.
+    const { consoleUrl, controlToken, project, isBackground, isLoginRestricted, ...state } =
+      record.state
+    const isRunning = await record.isRunning()
+    for (const text of isRunning ? describeChanges(record.state) : []) {
+      notify(`${project?.directory ?? state.addresses}: ${text}`)
+    }
+    if (!isBackground) continue
+    brokers.push({
+      ...state,
+      projectFile: project?.file ?? null,
+      changedFiles: project === undefined ? [] : changedFiles(project),
+      isRunning,
+      logFile: record.logFile,
+    })
+  }
+  const rows = brokers.map((each) => [
+    each.addresses,
+    each.isRunning ? 'running' : 'exited',
+    each.pid,
+    timeText(each.startedMs),
+    each.directories?.join(', ') ?? 'in memory',
+  ])
+  const names = ['ADDRESS', 'STATE', 'PROCESS', 'STARTED', 'DATA']
+  return { json: { brokers }, lines: table(names, rows) }
+}
+
+async function down({ environment }: CommandContext): Promise<CommandOutput> {
+  const directory = projectDirectory()
+  const broker = await findProjectBroker(directory, environment)
+  if (broker === undefined) {
+    const crashed = backgroundBrokers(environment).filter(
+      ({ state }) => state.project?.directory === directory,
+    )
+    for (const each of crashed) await each.stop()
+    return { json: { wasRunning: false }, lines: [`no broker is running for ${cell(directory)}`] }
+  }
+  const { addresses, isBackground, pid } = broker.state
+  if (!isBackground) {
+    throw new Error(
+      `this project's broker at ${addresses} runs in the foreground (process ${pid}). Stop it there`,
+    )
+  }
+  return {
+    json: { addresses, wasRunning: await broker.stop() },
+    lines: [`stopped ${cell(addresses)}`],
+  }
+}
+
 /**
- * Prefers a running broker to those that have exited, then the one that was started in this directory,
- * and then the one on the port of this directory's project.
+ * Prefers a broker of no other project, then a running one, one that was started in this directory, one of the
+ * enclosing project, and one on the port of this directory's project.
  *
  * @throws UsageError if several brokers match
  */
-async function selectBroker({
-  args: [port],
-  environment,
-}: CommandContext): Promise<BackgroundBroker> {
-  const all = BackgroundBroker.all(new NodeDisk(), environment)
-  const addressesOf = (each: BackgroundBroker) => each.state!.addresses.split(',')
-  const matching = all.filter(
-    (each) => port === undefined || addressesOf(each).some((text) => text.endsWith(`:${port}`)),
-  )
+async function selectBroker({ args: [port], environment }: CommandContext): Promise<BrokerRecord> {
+  const all = backgroundBrokers(environment)
+  let matching = all.filter((each) => port === undefined || each.clientPorts.includes(Number(port)))
+  const preferences: ((record: BrokerRecord) => boolean | Promise<boolean>)[] = [
+    (each) => port !== undefined || otherProjectOf(each) === undefined,
+    (each) => each.isRunning(),
+    ({ state }) => state.workingDirectory === currentDirectory(),
+    ({ state }) => state.project?.directory === projectDirectory(),
+    async ({ clientPorts }) => clientPorts[0] === (await projectPort()),
+  ]
+  for (const isPreferred of preferences) {
+    if (matching.length <= 1) break
+    const results = await Promise.all(matching.map(isPreferred))
+    if (results.includes(true)) matching = matching.filter((_, index) => results[index])
+  }
   if (matching.length === 1) return matching[0]!
-  const running: BackgroundBroker[] = []
-  for (const each of matching) if (await each.isRunning()) running.push(each)
-  if (running.length === 1) return running[0]!
-  const here = currentDirectory()
-  const startedHere = running.filter(({ state }) => here && state!.workingDirectory === here)
-  if (startedHere.length === 1) return startedHere[0]!
-  const ownPort = running.length > 1 && port === undefined ? await projectPort() : undefined
-  const own = running.filter((each) => parseAddress(addressesOf(each)[0]!).port === ownPort)
-  if (own.length === 1) return own[0]!
-  const known = all.map((each) => addressesOf(each)[0]).join(', ')
+  const known = all.map(({ state }) => state.addresses.split(',')[0]).join(', ')
   if (all.length === 0) throw new Error('no broker is running in the background')
   if (matching.length === 0)
     throw new Error(`no background broker uses port ${port}; found ${known}`)

@@ -2,12 +2,13 @@ import { openInBrowser } from '../../../env/process/child-processes.js'
 import { CONSOLE_PATH } from '../../../harness/control/endpoint.js'
 import type { CommandContext, CommandForm } from '../../context/command.js'
 import { controlUrl, hasControlUrl } from '../../context/control-client.js'
-import { bootstrapAddresses, resolveBootstrap } from '../../discovery/bootstrap.js'
-import { findConsoleUrl, withConsoleToken } from '../../discovery/console-discovery.js'
+import type { BrokerState } from '../../discovery/broker-record.js'
 import { DEFAULT_ADDRESS } from '../../discovery/default-address.js'
-import type { Environment } from '../../parsing/environment.js'
-import type { ParsedArguments } from '../../parsing/parser.js'
+import { findBrokerByConsole, findProjectBroker } from '../../discovery/local-brokers.js'
+import { projectDirectory } from '../../discovery/project-discovery.js'
 import { UsageError } from '../../parsing/usage.js'
+
+type ControlOptions = Readonly<Record<string, string | undefined>>
 
 export const consoleCommands: readonly CommandForm[] = [
   {
@@ -37,15 +38,16 @@ export const consoleCommands: readonly CommandForm[] = [
 ]
 
 /** @throws Error if no console is found */
-async function locateConsole({ value, environment }: CommandContext): Promise<string> {
+async function locateConsole(call: CommandContext): Promise<string> {
+  const { value, environment } = call
   const [bootstrap, control] = [value('bootstrap'), value('control')]
   if (bootstrap === undefined && hasControlUrl(control, environment)) {
     const url = `${controlUrl(control, environment)}${CONSOLE_PATH}/`
-    if (await isReachable(url)) return withConsoleToken(url, environment)
-    throw new Error(`no console is reachable at ${url}`)
+    if (!(await isReachable(url))) throw new Error(`no console is reachable at ${url}`)
+    return (await findBrokerByConsole(url, environment))?.state.consoleUrl ?? url
   }
-  const text = await resolveBootstrap(bootstrap, environment)
-  const url = await findLocalConsole(text, environment)
+  const { bootstrap: text, broker } = await call.target(bootstrap)
+  const url = broker?.state.consoleUrl
   if (url !== undefined) return url
   throw new Error(
     `no samsa broker with a console found at ${text}; samsa start runs one and prints its console URL`,
@@ -58,14 +60,13 @@ async function locateConsole({ value, environment }: CommandContext): Promise<st
  *
  * @throws UsageError if there is no such broker
  */
-export async function localControlOptions(
-  { has, value }: ParsedArguments,
-  environment: Environment,
-): Promise<Record<string, string | undefined>> {
+export async function localControlOptions(call: CommandContext): Promise<ControlOptions> {
+  const { has, value, environment } = call
   if (has('control')) return {}
   if (hasControlUrl(undefined, environment) && !has('bootstrap')) return {}
-  const text = await resolveBootstrap(value('bootstrap'), environment)
-  const url = await findLocalConsole(text, environment)
+  const { bootstrap: text, broker } = await call.target(value('bootstrap'))
+  const url = broker?.state.consoleUrl
+  if (url === undefined && broker?.state.controlUrl) return controlOptionsOf(broker.state, call)
   if (url === undefined) {
     throw new UsageError(
       `no control API specified, and no local samsa broker with a console found at ${text}: pass --bootstrap HOST:PORT or --control URL|PORT, or set SAMSA_CONTROL_URL`,
@@ -75,18 +76,19 @@ export async function localControlOptions(
   return { control: origin, 'control-token': searchParams.get('token') ?? undefined }
 }
 
-async function findLocalConsole(
-  bootstrap: string,
-  environment: Environment,
-): Promise<string | undefined> {
-  for (const address of bootstrapAddresses(bootstrap)) {
-    const url = findConsoleUrl(address, environment)
-    if (url !== undefined && (await isReachable(url))) return url
-  }
-  return undefined
+/** Returns the options that reach the control API that this project's file has enabled, unless another is specified. */
+export async function projectControlOptions(call: CommandContext): Promise<ControlOptions> {
+  const { value, environment } = call
+  if (hasControlUrl(value('control'), environment) || environment.SAMSA_BOOTSTRAP) return {}
+  const state = (await findProjectBroker(projectDirectory(), environment))?.state
+  return state?.controlUrl && !state.project!.hasFlags ? controlOptionsOf(state, call) : {}
 }
 
-/** Probes the URL, because a crashed broker leaves its recorded URL behind. */
+const controlOptionsOf = (state: BrokerState, { value }: CommandContext): ControlOptions => ({
+  control: state.controlUrl!,
+  'control-token': value('control-token') ?? state.controlToken,
+})
+
 async function isReachable(url: string): Promise<boolean> {
   try {
     const { headers, status } = await fetch(new URL(url).origin + CONSOLE_PATH, {

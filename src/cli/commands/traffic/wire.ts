@@ -2,7 +2,8 @@ import { addressText, parseAddress } from '../../../env/net/address-text.js'
 import type { NetworkAddress } from '../../../env/net/network.js'
 import type { CommandForm } from '../../context/command.js'
 import { type ClientProperties, readClientConfig } from '../../context/command-config.js'
-import { bootstrapAddresses, resolveBootstrap } from '../../discovery/bootstrap.js'
+import { bootstrapAddresses } from '../../discovery/bootstrap.js'
+import { chooseTarget } from '../../discovery/target.js'
 import { UsageError } from '../../parsing/usage.js'
 import { isStdoutTerminal } from '../../terminal/terminal.js'
 
@@ -49,7 +50,7 @@ export const tapCommands: readonly CommandForm[] = [
       const { openTap } = await import('./open-tap.js')
       const logger = createLogger('info', isStdoutTerminal() ? 'coloured' : 'json')
       const signals = new Signals(logger)
-      const upstream = await resolveBootstrap(text, environment)
+      const { bootstrap: upstream } = await chooseTarget(text, environment)
       const tap = await openTap({
         upstream: bootstrapAddresses(upstream),
         properties: has('upstream-tls') ? withTls(properties) : properties,

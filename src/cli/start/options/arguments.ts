@@ -2,7 +2,12 @@ import type { FaultSpec } from '../../../harness/faults/fault-spec.js'
 import type { ProfileName } from '../../../harness/options/profiles.js'
 import type { StartOptions } from '../../../harness/options/start-options.js'
 import type { LoadedSeed } from '../../../harness/seed/loaded-seed.js'
+import type { BrokerProject } from '../../discovery/project-discovery.js'
 import type { LogLevel } from '../../terminal/log-levels.js'
+
+export const DEFAULT_DATA_DIR = 'samsa-data'
+/** Separate from the single-node directory, which has a different layout. */
+export const DEFAULT_CLUSTER_DIR = 'samsa-cluster'
 
 /** The start options, and the flags of `samsa start` that have no equivalent option. */
 export interface CommandOptions extends Omit<StartOptions, 'users'> {
@@ -46,6 +51,8 @@ export interface StartArguments extends Omit<CommandOptions, 'schemaRegistry'> {
   readonly schemaRegistryPort: number | undefined
   /** A line for the startup message about the project file. */
   readonly projectNote?: string
+  /** Undefined for the broker of a test, and with `--no-project`. */
+  readonly project?: BrokerProject | undefined
 }
 
 export const hasUsers = ({ users, usersFile, iamUsers }: StartArguments): boolean =>

@@ -26,7 +26,7 @@ import type { Environment } from '../../parsing/environment.js'
 import { UsageError } from '../../parsing/usage.js'
 import { isForBitnami } from '../image/bitnami.js'
 import { onAllInterfaces } from '../image/listeners.js'
-import { hasUsers, isSecured, type StartArguments } from './arguments.js'
+import { DEFAULT_DATA_DIR, hasUsers, isSecured, type StartArguments } from './arguments.js'
 import {
   applyImageConventions,
   CONTAINER_DEFAULTS,
@@ -34,7 +34,6 @@ import {
   jaasFileIn,
 } from './container.js'
 
-const DEFAULT_DATA_DIR = 'samsa-data'
 /** Kafka's default for `log.dir`, which configurations written for Kafka rely on. */
 const KAFKA_DATA_DIR = '/tmp/kafka-logs'
 /** Kafka's default for `listeners`. */

@@ -1,14 +1,17 @@
+import { dirname, resolve } from 'node:path'
+import { currentDirectory } from '../../../env/disk/absolute-path.js'
+import { realPath } from '../../../env/disk/host-files.js'
 import { withoutPlacement } from '../../../harness/options/placement.js'
 import { profileIn } from '../../../harness/options/profiles.js'
-import type { StartOptions } from '../../../harness/options/start-options.js'
 import {
   forOneBroker,
   forTests,
   mergeOptions,
   type Project,
+  type ProjectOptions,
 } from '../../../harness/project/project.js'
 import { DEFAULT_REGISTRY_PORT } from '../../discovery/default-address.js'
-import { findProjectFile } from '../../discovery/project-discovery.js'
+import { findEnclosingProject, findProjectFile } from '../../discovery/project-discovery.js'
 import type { Environment } from '../../parsing/environment.js'
 import type { ParsedArguments } from '../../parsing/parser.js'
 import { createRootCommand, parseCommand } from '../../parsing/parser.js'
@@ -30,14 +33,21 @@ export async function resolveStartArguments(
   const flags = parseFlags(parsed)
   const given = { ...flags, profile: flags.profile ?? profileIn(environment) }
   const path = parsed.has('no-project') ? undefined : (parsed.value('project') ?? findProjectFile())
-  if (path === undefined) return toStartArguments(given)
+  if (path === undefined) return withoutProjectFile(toStartArguments(given), parsed)
   if (path === '') throw new UsageError('--project must not be empty')
   if (isTestBroker(given) && !parsed.has('project')) {
     const projectNote = `it ignores ${path}, like every test broker without --project`
     return { ...toStartArguments(given), projectNote }
   }
-  const { loadProject } = await import('../../../harness/project/project-file.js')
-  const project = adapted(await loadProject(path), given)
+  const { loadProjectWithDigests } = await import('../../../harness/project/project-file.js')
+  const { digests, ...whole } = await loadProjectWithDigests(path)
+  const project = adapted(whole, given)
+  const origin = {
+    directory: realPath(dirname(path)),
+    file: resolve(path),
+    digests,
+    hasFlags: hasFlags(parsed),
+  }
   const defaults = await withoutOverridden(project.options, given, environment)
   try {
     const args = toStartArguments({
@@ -48,7 +58,11 @@ export async function resolveStartArguments(
     })
     warnAboutUnservedSchemas(project, args)
     // The kits read the output up to this line.
-    return { ...args, projectNote: `its project file is ${path}` }
+    return {
+      ...args,
+      project: isTestBroker(given) ? undefined : origin,
+      projectNote: `its project file is ${path}`,
+    }
   } catch (error) {
     if (error instanceof UsageError)
       error.message += `; ${path} also sets options, unless you pass --no-project`
@@ -62,9 +76,7 @@ export async function resolveStartArguments(
  * @throws UsageError
  */
 export function parseStartArguments(args: readonly string[]): StartArguments {
-  const result = parseCommand(createRootCommand(), START, args)
-  if ('help' in result) throw new UsageError('--help is not a node option')
-  return toStartArguments(parseFlags(result.parsed))
+  return toStartArguments(parseFlags(parseStartCommand(args)))
 }
 
 /** Adds the command's defaults, and checks the result. @throws UsageError */
@@ -80,6 +92,38 @@ function toStartArguments({ schemaRegistry, ...options }: CommandOptions): Start
   }
   checkArguments(args)
   return args
+}
+
+/** Returns the options of a start without flags in the working directory. */
+export const resolveDefaultStart = (environment: Environment): Promise<StartArguments> =>
+  resolveStartArguments(parseStartCommand([]), environment)
+
+function parseStartCommand(args: readonly string[]): ParsedArguments {
+  const result = parseCommand(createRootCommand(), START, args)
+  if ('help' in result) throw new UsageError('--help is not a node option')
+  return result.parsed
+}
+
+/** Flags that affect only how the command runs and reports. */
+const NEUTRAL_FLAGS: readonly string[] = ['background', 'json', 'log-level']
+
+function hasFlags(parsed: ParsedArguments): boolean {
+  const names = Object.keys({ ...START.common, ...START.forms[0]!.options })
+  return (
+    parsed.args.length > 0 ||
+    names.some((name) => parsed.has(name) && !NEUTRAL_FLAGS.includes(name))
+  )
+}
+
+/** Without a project file, a broker belongs to the working directory. */
+function withoutProjectFile(args: StartArguments, parsed: ParsedArguments): StartArguments {
+  const directory = currentDirectory()
+  if (directory === undefined || parsed.has('no-project') || isTestBroker(args)) return args
+  const project = { directory, file: undefined, digests: {}, hasFlags: hasFlags(parsed) }
+  const parent = findEnclosingProject()
+  if (parent === undefined) return { ...args, project }
+  const projectNote = `it ignores ${parent} in a parent directory; samsa up runs that project`
+  return { ...args, project, projectNote }
 }
 
 /** Recognizes the flags with which every release of the kits and the action starts its broker. */
@@ -98,10 +142,10 @@ function adapted(whole: Project, given: CommandOptions): Project {
 
 /** Removes the file's options that a variable, a properties file or a flag with another name overrides. */
 async function withoutOverridden(
-  options: StartOptions,
+  options: ProjectOptions,
   given: CommandOptions,
   environment: Environment,
-): Promise<StartOptions> {
+): Promise<ProjectOptions> {
   const kept = { ...options }
   if (given.port !== undefined) kept.config = withoutPlacement(Object.entries(kept.config ?? {}))
   if (given.configFile !== undefined || given.brokerPorts !== undefined) delete kept.port
@@ -111,6 +155,7 @@ async function withoutOverridden(
   if (given.separateProcesses) delete kept.failOnWarnings
   if (given.controlPort !== undefined && kept.consolePort !== false) delete kept.consolePort
   if (environment.SAMSA_CONTROL_TOKEN) delete kept.controlToken
+  if (given.container || given.brokers !== undefined) delete kept.dockerPort
   if (given.container) {
     const { containerRegistryPort } = await import('./container.js')
     if (containerRegistryPort(environment) !== undefined) delete kept.schemaRegistry

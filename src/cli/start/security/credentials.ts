@@ -68,6 +68,7 @@ export async function prepareCredentials(
   const options = {
     tls: tls && { ...(typeof tls === 'object' && tls), hosts },
     acls,
+    config: { ...args.config, ...Object.fromEntries(configuration?.properties ?? args.settings) },
     ...(hasUsers(args) && { users }),
     iamUsers,
   }

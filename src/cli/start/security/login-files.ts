@@ -56,8 +56,7 @@ export function writeLoginFiles(
   bootstrap: string,
   directory: string,
 ): readonly LoginFiles[] {
-  const users = security.users === undefined ? [null] : security.userNames
-  return users.map((user, index) => {
+  return security.clientUsers.map((user, index) => {
     // The first user's files have fixed names.
     const suffix = index === 0 ? '' : `-${encodeURIComponent(user!)}`
     const properties = `${directory}/client${suffix}.properties`
@@ -65,7 +64,11 @@ export function writeLoginFiles(
     const client = security.forClient({ user })
     const javaSettings = { 'bootstrap.servers': bootstrap, ...javaSecurity(client) }
     writePrivateFile(properties, propertiesText(Object.entries(javaSettings)))
-    const settings = kcatSettings(client, bootstrap, directory)
+    const identityFile = `${directory}/client${suffix}.pem`
+    const { identity } = client
+    if (identity)
+      writePrivateFile(identityFile, `${identity.certificate.trimEnd()}\n${identity.key}`)
+    const settings = kcatSettings(client, bootstrap, directory, identityFile)
     writePrivateFile(
       kcat,
       settings
@@ -82,11 +85,19 @@ function kcatSettings(
   client: ClientAccess,
   bootstrap: string,
   directory: string,
+  identityFile: string,
 ): readonly (readonly [name: string, value: string])[] {
-  const { 'ssl.ca.pem': authority, ...security } = librdkafkaSecurity(client)
+  const {
+    'ssl.ca.pem': authority,
+    'ssl.certificate.pem': certificate,
+    'ssl.key.pem': key,
+    ...security
+  } = librdkafkaSecurity(client)
   return Object.entries({
     'bootstrap.servers': bootstrap,
     ...(authority === undefined ? {} : { 'ssl.ca.location': `${directory}/${AUTHORITY_FILE}` }),
+    ...(certificate &&
+      key && { 'ssl.certificate.location': identityFile, 'ssl.key.location': identityFile }),
     ...security,
   })
 }

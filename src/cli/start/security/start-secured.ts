@@ -1,10 +1,8 @@
 import { NodeDisk } from '../../../env/disk/node-disk.js'
 import type { Logger } from '../../../env/logger.js'
-import { parseAddress } from '../../../env/net/address-text.js'
 import { systemClock } from '../../../env/time/clock.js'
 import type { BrokerSecurity } from '../../../harness/nodes/security/broker-security.js'
 import { META_PROPERTIES_FILE } from '../../../storage/file-names.js'
-import { openLoginRecord, type PublishedLogin } from '../../discovery/login-discovery.js'
 import type { StartResult } from '../../discovery/started.js'
 import type { StartArguments } from '../options/arguments.js'
 import { type CredentialOptions, prepareCredentials } from './credentials.js'
@@ -13,17 +11,18 @@ import { checkControllerListeners } from './node-settings.js'
 
 export interface SecuredStartOptions extends Omit<CredentialOptions, 'files'> {
   readonly logger: Logger
+  /** Returns the directory for the client files of an in-memory broker. */
+  readonly openStateDirectory: () => Promise<string>
 }
 
 /**
- * Starts brokers that require TLS or authentication, writes the client configuration files, and publishes
- * them for samsa commands.
+ * Starts brokers that require TLS or authentication, and writes the client configuration files.
  *
  * @throws Error with a user-facing message
  */
 export async function startSecured(
   args: StartArguments,
-  { directory, configuration, logger }: SecuredStartOptions,
+  { directory, configuration, logger, openStateDirectory }: SecuredStartOptions,
   run: (security: BrokerSecurity, properties: ReadonlyMap<string, string>) => Promise<StartResult>,
 ): Promise<StartResult> {
   const files = new NodeDisk()
@@ -46,30 +45,14 @@ export async function startSecured(
     await writeCredentials(credentials, directory)
   }
   const running = await run(credentials.security, properties)
-  const published: PublishedLogin[] = []
-  const close = async (): Promise<void> => {
-    try {
-      for (const login of published) login.remove()
-    } finally {
-      await running.close()
-    }
-  }
   try {
-    for (const address of running.addresses.split(',')) {
-      try {
-        published.push(await openLoginRecord(parseAddress(address).port, process.env))
-      } catch (error) {
-        // Discovery is optional if the files can go in the data directory: --command-config still works.
-        if (directory === undefined) throw error
-      }
-    }
-    const target = directory ?? published[0]!.directory
+    const target = directory ?? (await openStateDirectory())
     const joinFile = await writeCredentials(credentials, target)
     const logins = writeLoginFiles(credentials, running.addresses, target)
-    for (const login of published) login.publish(logins[0]!.properties, args.host)
-    return { ...running, logins, joinFile, close }
+    const isLoginRestricted = credentials.security.isRestricted(logins[0]!.user)
+    return { ...running, logins, joinFile, isLoginRestricted }
   } catch (error) {
-    await close()
+    await running.close()
     throw error
   }
 }

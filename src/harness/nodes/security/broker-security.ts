@@ -8,10 +8,12 @@ import {
   IAM_USERS,
   type IamUsers,
 } from '../../../security/sasl/iam/users.js'
-import type {
-  ClientCertificates,
-  SecurityOptions,
-  TlsOptions,
+import { bindingsOf } from '../../options/acl-rule.js'
+import {
+  CLIENT_CERTIFICATES,
+  type ClientCertificates,
+  type SecurityOptions,
+  type TlsOptions,
 } from '../../options/security-options.js'
 import type { BrokerTls } from './certificate-faults.js'
 import { CertificateFaults } from './certificate-faults.js'
@@ -32,6 +34,14 @@ const LOCAL_HOSTS = ['localhost', '127.0.0.1', '::1', 'host.docker.internal']
 /** Maps `CN=alice` to `User:alice`. */
 const SHORT_NAMES = 'RULE:^CN=(.*)$/$1/,DEFAULT'
 
+/** The name in a required client certificate if no option names a user. */
+const DEFAULT_CERTIFICATE_USER = 'client'
+
+interface Options extends SecurityOptions {
+  /** The user's broker settings, which override the derived ones. */
+  readonly config?: Readonly<Record<string, string>> | undefined
+}
+
 /** Derives broker settings and client credentials from the security options. */
 export class BrokerSecurity {
   readonly users: InMemoryUsers | undefined
@@ -44,13 +54,13 @@ export class BrokerSecurity {
    * @param authority the signing CA (default: a new one)
    * @throws TypeError
    */
-  static async create(options: SecurityOptions, authority?: Authority): Promise<BrokerSecurity> {
+  static async create(options: Options, authority?: Authority): Promise<BrokerSecurity> {
     const { tls = false } = options
     return new BrokerSecurity(options, tls === false ? undefined : await newTls(tls, authority))
   }
 
   constructor(
-    private readonly options: SecurityOptions,
+    private readonly options: Options,
     readonly tls?: BrokerTls,
   ) {
     const { users, iamUsers } = options
@@ -114,7 +124,7 @@ export class BrokerSecurity {
     if (users !== undefined) {
       settings.set('sasl.enabled.mechanisms', MECHANISMS.join(','))
       // A standalone broker never authenticates to another one, but the setting must still be valid.
-      settings.set('sasl.mechanism.inter.broker.protocol', 'PLAIN')
+      settings.set('sasl.mechanism.inter.broker.protocol', this.#mechanism)
       for (const mechanism of MECHANISMS) {
         const jaas = jaasText(moduleOf(mechanism), {})
         for (const each of prefixes) {
@@ -130,7 +140,7 @@ export class BrokerSecurity {
   }
 
   /** @throws TypeError if the user is unknown or ambiguous */
-  forClient({ user, password, mechanism = 'PLAIN' }: ClientIdentity): ClientAccess {
+  forClient({ user, password, mechanism = this.#mechanism }: ClientIdentity): ClientAccess {
     const { protocol, tls, users } = this
     const name = user === undefined ? this.#onlyUser() : user
     if (name !== null && protocol === 'PLAINTEXT') {
@@ -148,10 +158,60 @@ export class BrokerSecurity {
     }
   }
 
+  /** The users that need client settings, starting with the default one. Null is an anonymous client. */
+  get clientUsers(): readonly (string | null)[] {
+    if (this.users !== undefined) return this.userNames
+    if (this.#clientCertificates === 'none') return [null]
+    const inAcls = (this.options.acls ?? []).flatMap(bindingsOf).map(({ principal }) => principal)
+    const names = [...new Set([...this.#superUsers, ...inAcls])]
+      .flatMap((principal) => /^User:(.+)$/.exec(principal)?.[1] ?? [])
+      .filter((name) => name !== '*' && name !== 'ANONYMOUS')
+    if (this.#clientCertificates === 'requested') return [null, ...names]
+    return names.length > 0 ? names : [DEFAULT_CERTIFICATE_USER]
+  }
+
+  /** Tests whether the option `acls` gives a user less than full access to topics, groups or the cluster. */
+  isRestricted(user: string | null): boolean {
+    const { acls } = this.options
+    const principal = `User:${user ?? 'ANONYMOUS'}`
+    if (acls === undefined || this.#superUsers.includes(principal)) return false
+    const own = acls
+      .flatMap(bindingsOf)
+      .filter((acl) => [principal, 'User:*'].includes(acl.principal))
+    if (own.some(({ permissionType }) => permissionType === 'DENY')) return true
+    const unlimited = own
+      .filter(
+        (acl) =>
+          acl.operation === 'ALL' && (acl.resourceName === '*' || acl.resourceType === 'CLUSTER'),
+      )
+      .map(({ resourceType }): string => resourceType)
+    return !['TOPIC', 'GROUP', 'CLUSTER'].every((type) => unlimited.includes(type))
+  }
+
+  get #superUsers(): readonly string[] {
+    return (this.options.config?.['super.users'] ?? '').split(';').map((each) => each.trim())
+  }
+
+  /** The first password mechanism that the settings leave enabled. */
+  get #mechanism(): Login['mechanism'] {
+    const name = 'sasl.enabled.mechanisms'
+    const enabled = (this.#listenerSetting(name) ?? this.options.config?.[name] ?? '').split(
+      /[,\s]+/,
+    )
+    return MECHANISMS.find((each) => enabled.includes(each)) ?? 'PLAIN'
+  }
+
+  #listenerSetting(name: string): string | undefined {
+    return this.options.config?.[`listener.name.${this.protocol.toLowerCase()}.${name}`]
+  }
+
   get #clientCertificates(): ClientCertificates {
     const { tls = false } = this.options
     if (tls === false) return 'none'
-    const specified = tls === true ? undefined : tls.clientCertificates
+    const configured = CLIENT_CERTIFICATES.find(
+      (each) => each === this.#listenerSetting('ssl.client.auth'),
+    )
+    const specified = configured ?? (tls === true ? undefined : tls.clientCertificates)
     return specified ?? (this.users === undefined ? 'requested' : 'none')
   }
 

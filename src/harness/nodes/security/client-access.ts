@@ -15,7 +15,7 @@ export interface ClientIdentity {
   readonly user?: string | null
   /** Overrides the user's configured password. */
   readonly password?: string
-  /** The SASL mechanism (default: `PLAIN`). */
+  /** The SASL mechanism (default: `PLAIN`, or the first SCRAM mechanism if `config` disables that). */
   readonly mechanism?: SaslMechanism
 }
 

@@ -3,8 +3,11 @@ import { createServer, type RequestListener } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import t, { type Test } from 'tap'
 import { diagnosisLines } from '../../../../src/cli/commands/doctor/lines.js'
-import { publishConsoleUrl } from '../../../../src/cli/discovery/console-discovery.js'
+import { publishState } from '../../../../src/cli/discovery/broker-record.js'
+import { createStateDirectory } from '../../../../src/cli/discovery/state-directory.js'
+import type { Environment } from '../../../../src/cli/parsing/environment.js'
 import { runCommand } from '../../../../src/cli/run.js'
+import { NodeDisk } from '../../../../src/env/disk/node-disk.js'
 import { startBroker } from '../../../../src/index.js'
 import { assertMatch } from '../../../support/assert-match.js'
 import { temporaryDirectory } from '../../../support/teardown.js'
@@ -39,6 +42,27 @@ async function otherServer(t: Test, listener: RequestListener): Promise<string> 
   return `127.0.0.1:${(server.address() as AddressInfo).port}`
 }
 
+/** Writes a broker's record, which counts as running until the result is disposed. */
+async function publishRecord(
+  addresses: string,
+  consoleUrl: string,
+  environment: Environment,
+): Promise<Disposable> {
+  const disk = new NodeDisk()
+  const directory = createStateDirectory(disk, new URL(consoleUrl).port, environment)
+  const none = { directories: null, controlUrl: null, schemaRegistryUrl: null, logins: null }
+  publishState(directory, {
+    isBackground: false,
+    pid: process.pid,
+    startedMs: 0,
+    addresses,
+    consoleUrl,
+    ...none,
+  })
+  const lock = await disk.lock(directory)
+  return { [Symbol.dispose]: () => lock.release() }
+}
+
 t.test("doctor uses admin requests if the recorded console is a crashed broker's", async (t) => {
   const { environment, exitCodes, run } = commandLine(t)
   await using broker = await startBroker()
@@ -49,18 +73,19 @@ t.test("doctor uses admin requests if the recorded console is a crashed broker's
     (_, response) => response.end('another service'),
   ]
   for (const listener of listeners) {
-    publishConsoleUrl(
+    const record = await publishRecord(
       broker.bootstrapServers,
       `http://${await otherServer(t, listener)}/console/`,
       environment,
     )
     t.equal((await run(doctor)).source, 'admin')
+    record[Symbol.dispose]()
     await t.rejects(
       run(['health', '-b', broker.bootstrapServers]),
       /no local samsa broker with a console/,
     )
   }
-  publishConsoleUrl(broker.bootstrapServers, broker.consoleUrl!, environment)
+  using _record = await publishRecord(broker.bootstrapServers, broker.consoleUrl!, environment)
   assertMatch(t, await run(doctor), { source: 'broker', problems: [] })
   t.strictSame(exitCodes, [])
 })
@@ -73,7 +98,7 @@ t.test('--bootstrap overrides SAMSA_CONTROL_URL', async (t) => {
   const bootstrap = ['-b', named.bootstrapServers]
   t.equal((await run(['doctor'], variables)).source, 'broker')
   t.equal((await run(['doctor', ...bootstrap], variables)).source, 'admin')
-  publishConsoleUrl(named.bootstrapServers, named.consoleUrl!, environment)
+  using _record = await publishRecord(named.bootstrapServers, named.consoleUrl!, environment)
   t.equal((await run(['health'], variables)).clusterId, other.clusterId)
   t.equal((await run(['health', ...bootstrap], variables)).clusterId, named.clusterId)
   t.equal((await run(['console', ...bootstrap], variables)).url, named.consoleUrl)

@@ -1,0 +1,39 @@
+import { shellQuote } from '../../util/shell-quote.js'
+import type { BrokerState } from '../discovery/broker-record.js'
+import type { Target } from '../discovery/target.js'
+
+/** Reports the choices of a broker and a user that a command's caller may not expect. */
+export class TargetGuard {
+  #hasReportedProject = false
+
+  constructor(
+    private readonly notify: (message: string) => void,
+    private readonly deletesData: boolean,
+  ) {}
+
+  /** @throws Error if the command could delete the data of another project */
+  checkProject({ bootstrap, otherProject }: Target): void {
+    if (otherProject === undefined || this.#hasReportedProject) return
+    const fact = `the broker at ${bootstrap} belongs to the project in ${otherProject}`
+    if (this.deletesData) {
+      throw new Error(
+        `${fact}, so nothing was changed. If you mean that broker, add -b ${bootstrap}`,
+      )
+    }
+    this.#hasReportedProject = true
+    this.notify(`${fact}, not to this one`)
+  }
+
+  /** Call this when the command uses a local broker's first login. */
+  checkLogin({ logins, isLoginRestricted }: BrokerState): void {
+    const [first, second] = logins ?? []
+    if (first === undefined || !isLoginRestricted) return
+    const advice =
+      second === undefined
+        ? 'For full access, add it to the setting super.users'
+        : `To run as ${second.user}, add --command-config ${shellQuote(second.properties)}`
+    this.notify(
+      `this command runs as ${first.user ?? 'ANONYMOUS'}, and sees only what the ACLs allow that user. ${advice}`,
+    )
+  }
+}

@@ -1,0 +1,148 @@
+import { isDeepStrictEqual } from 'node:util'
+import { currentDirectory } from '../../env/disk/absolute-path.js'
+import type { DiskLock } from '../../env/disk/disk.js'
+import { NodeDisk } from '../../env/disk/node-disk.js'
+import type { Logger } from '../../env/logger.js'
+import { HAS_SIGNALS } from '../../env/process/processes.js'
+import { randomUuid, systemRandom } from '../../env/random.js'
+import { pause, systemClock } from '../../env/time/clock.js'
+import type { SeedDifference } from '../../harness/seed/seed-comparison.js'
+import {
+  BACKGROUND_VARIABLE,
+  BrokerRecord,
+  type BrokerState,
+  publishState,
+} from '../discovery/broker-record.js'
+import type { StartResult } from '../discovery/started.js'
+import { createStateDirectory } from '../discovery/state-directory.js'
+import type { Environment } from '../parsing/environment.js'
+import { NODE_VARIABLE } from '../terminal/log.js'
+import type { StartArguments } from './options/arguments.js'
+
+const STOP_FILE = 'stop'
+const STOP_POLL_MS = 200
+const REFRESH_MS = 2000
+
+/** Writes the {@link BrokerRecord} of this process. */
+export class OwnRecord {
+  readonly isBackground: boolean
+  readonly #disk = new NodeDisk()
+  #directory: string | undefined
+  #lock: DiskLock | undefined
+  #published: BrokerState | undefined
+
+  constructor(private readonly environment: Environment) {
+    this.#directory = environment[BACKGROUND_VARIABLE]
+    this.isBackground = this.#directory !== undefined
+  }
+
+  /**
+   * Returns a locked, private directory for files that are needed only while the broker runs.
+   * @throws Error with a user-facing message
+   */
+  async open(): Promise<string> {
+    this.#directory ??= createStateDirectory(this.#disk, randomUuid(systemRandom), this.environment)
+    this.#lock ??= await this.#disk.lock(this.#directory)
+    return this.#directory
+  }
+
+  stateOf(args: StartArguments, started: StartResult): BrokerState {
+    const { addresses, consoleUrl, joinFile, isLoginRestricted } = started
+    const {
+      directories = null,
+      controlUrl = null,
+      logins = null,
+      schemaRegistryUrl = null,
+    } = started
+    const { host, dockerPort, project } = args
+    return {
+      isBackground: this.isBackground,
+      pid: process.pid,
+      addresses,
+      host,
+      dockerPort,
+      directories,
+      workingDirectory: currentDirectory(),
+      project,
+      controlUrl,
+      controlToken: project?.hasFlags === false ? args.controlToken : undefined,
+      consoleUrl,
+      schemaRegistryUrl,
+      logins,
+      isLoginRestricted,
+      joinFile,
+      stopFile: this.#stopFile,
+      startedMs: systemClock.now(),
+    }
+  }
+
+  /** Lets this user's commands find the broker. */
+  async publish(state: BrokerState, { port }: StartArguments): Promise<void> {
+    // The parent of a multi-process cluster has the record.
+    if (this.environment[NODE_VARIABLE] !== undefined) return
+    // Tests start many brokers on ephemeral ports, and commands do not look those up.
+    const isAnonymous = port === 0 && state.logins === null && state.project?.file === undefined
+    if (isAnonymous && !this.isBackground) return
+    try {
+      await this.#removeCrashed(state)
+      publishState(await this.open(), state)
+      this.#published = state
+    } catch (error) {
+      // The state directory may be unwritable, as in a container. Explicit options still reach the broker.
+      if (this.isBackground) throw error
+    }
+  }
+
+  /** Keeps the published differences current, because retention and clients can add to them. */
+  async refresh(compare: () => readonly SeedDifference[], logger: Logger): Promise<void> {
+    for (;;) {
+      await pause(systemClock, REFRESH_MS)
+      if (this.#published === undefined) return
+      try {
+        const state = { ...this.#published, differences: compare() }
+        if (isDeepStrictEqual(state, this.#published)) continue
+        publishState(this.#directory!, state)
+        this.#published = state
+      } catch (error) {
+        // The control API can stop the broker, or make its disk fail.
+        logger.debug({ err: error }, 'Failed to compare the data with the seed')
+      }
+    }
+  }
+
+  /** Resolves when `samsa stop` has created the stop file. */
+  async stopRequested(): Promise<void> {
+    const path = this.#stopFile
+    if (path === undefined) return new Promise(() => {})
+    while (this.#disk.stat(path) === undefined) await pause(systemClock, STOP_POLL_MS)
+  }
+
+  remove(): void {
+    this.#published = undefined
+    // Windows cannot remove the directory while the log is open, so `samsa stop` does it.
+    if (this.#directory === undefined || this.#stopFile !== undefined) return
+    try {
+      this.#lock?.release()
+      this.#disk.remove(this.#directory)
+    } catch {
+      // Commands ignore a record that is not locked.
+    }
+  }
+
+  get #stopFile(): string | undefined {
+    return this.isBackground && !HAS_SIGNALS ? `${this.#directory}/${STOP_FILE}` : undefined
+  }
+
+  /** A crashed background broker keeps its log until another one takes its address. */
+  async #removeCrashed({ addresses }: BrokerState): Promise<void> {
+    for (const record of BrokerRecord.all(this.environment)) {
+      const isReplaced = this.isBackground && record.state.addresses === addresses
+      if (record.state.isBackground && !isReplaced) continue
+      try {
+        if (!(await record.isRunning())) await record.remove()
+      } catch {
+        // Another broker may be removing it too.
+      }
+    }
+  }
+}

@@ -1,0 +1,208 @@
+import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import t from 'tap'
+import { isAlive } from '../../../src/env/process/processes.js'
+import { freePort } from '../../support/ports.js'
+import { until } from '../../support/until.js'
+import { FILE, Machine } from './machine.js'
+
+const A = `a/${FILE}`
+const SILENT = { exitCode: 0, stderr: '' }
+const project = (value = 'tea', rest = '', port = 0): string =>
+  `profile: fast\nport: ${port}\nseed: { topics: { orders: { records: [{ value: ${value} }] } } }\n${rest}`
+const INVALID_RECORD = `port: 0
+seed:
+  schemas: { o: { versions: [{ schema: '"int"' }] } }
+  topics: { o: { valueSchema: o, records: [{ value: { id: A1 } }] } }`
+
+t.test('status and doctor report edits and differences, and their advice works', async (t) => {
+  await using machine = new Machine(t, { [A]: project(), 'a/src/x': '' })
+  const run = (line: string) => machine.run('a/src', line)
+  t.match(await run('up'), SILENT)
+  t.match(await run('up'), { ...SILENT, stdout: /already running/ })
+  t.match(await run('status'), SILENT)
+  machine.write({ [A]: project('cake') })
+  t.match((await run('status')).stderr, /samsa.config.yaml changed .* run: samsa up\n/)
+  t.match(
+    (await machine.run('a', 'start --background')).stderr,
+    /already running .* run: samsa up\n/,
+  )
+  t.match(await run('up'), { exitCode: 0, stderr: /topic orders .* edited.* samsa up --fresh\n$/ })
+  t.match((await run('doctor')).stdout, /topic orders .* edited/)
+  const fresh = await run('up --fresh')
+  t.match(fresh, SILENT)
+  t.ok(existsSync(`${/old data is in (.*)/.exec(fresh.stdout)![1]}/orders-0`))
+  t.equal(readFileSync(machine.path('a/samsa-data/.gitignore'), 'utf8'), '*\n')
+  await run('topics purge orders')
+  await until(async () => /has lost seed records/.test((await run('status')).stderr), 'the report')
+  t.match(await run('down'), { ...SILENT, stdout: /^stopped/ })
+  t.match(await run('down'), { ...SILENT, stdout: /^no broker/ })
+  t.strictSame(readdirSync(machine.path('a/src')), ['x'])
+})
+
+t.test('a mistake is printed, and stops no broker', async (t) => {
+  const port = await freePort()
+  await using machine = new Machine(t, { [A]: INVALID_RECORD, [`b/${FILE}`]: `port: ${port}` })
+  t.match(await machine.run('a', 'up'), {
+    exitCode: 1,
+    stderr: /^samsa: warning: .*\nsamsa: .*records\[0\].*\n$/,
+  })
+  machine.write({ [A]: project() })
+  t.match(await machine.run('a', 'up'), SILENT)
+  await machine.run('b', 'up')
+  for (const text of [INVALID_RECORD, 'prot: 1', project('tea', '', port)]) {
+    machine.write({ [A]: text })
+    t.match(await machine.run('a', 'up'), { exitCode: 1, stderr: /keeps running unchanged/ })
+    t.match(await machine.run('a', 'topics'), { ...SILENT, stdout: /orders/ })
+  }
+})
+
+t.test('up restarts no broker that is in the foreground, in memory or has flags', async (t) => {
+  await using machine = new Machine(t, { [A]: project() })
+  const foreground = machine.spawn('a', 'start')
+  await foreground.ready()
+  t.match(await machine.run('a', 'up'), { ...SILENT, stdout: /already running/ })
+  machine.write({ [A]: project('cake') })
+  for (const line of ['up', 'down'])
+    t.match(await machine.run('a', line), { exitCode: 1, stderr: /foreground/ })
+  await foreground.kill('SIGTERM')
+  for (const [flag, stderr] of [
+    ['--memory', /in memory/],
+    ['--no-console', /with flags/],
+  ] as const) {
+    await machine.run('a', `start --background ${flag}`)
+    t.match(await machine.run('a', 'up --fresh'), { exitCode: 1, stderr })
+    t.match((await machine.run('a', 'down')).stdout, /^stopped/)
+  }
+})
+
+t.test('--fresh renames only a data directory', async (t) => {
+  await using machine = new Machine(t, { 'a/data/rows.csv': 'id\n1', 'a/src/x': '' })
+  for (const directory of ['.', '..', 'data', 'src']) {
+    machine.write({ [A]: `port: 0\ndirectory: ${directory}\nseed: data/rows.csv` })
+    t.match(await machine.run('a', 'up --fresh'), { exitCode: 1, stderr: /cannot rename/ })
+  }
+})
+
+t.test("commands name another project's broker, and delete nothing there", async (t) => {
+  const port = await freePort()
+  const text = project('tea', '', port)
+  await using machine = new Machine(t, { [A]: text, [`b/${FILE}`]: text })
+  await machine.run('a', 'up')
+  const stderr = /the project in \S+a\b/
+  for (const line of ['topics', 'health', 'logs', 'topics alter orders --set segment.ms=99999']) {
+    t.match(await machine.run('b', line), { exitCode: 0, stderr }, line)
+  }
+  for (const line of [
+    'up',
+    'stop',
+    'topics describe absent',
+    'topics delete orders',
+    'topics alter orders --set retention.ms=1',
+  ]) {
+    t.match(await machine.run('b', line), { exitCode: 1, stderr }, line)
+  }
+  await machine.run('b', 'down')
+  t.match(await machine.run('b', `topics delete orders -b ${port}`), SILENT)
+})
+
+t.test("start mentions a parent's file, up to the repository's root", async (t) => {
+  await using machine = new Machine(t, { [A]: project(), 'a/src/x': '', 'a/module/.git': '' })
+  const line = 'start --background --memory --port 0'
+  await machine.run('a', 'up')
+  t.match((await machine.run('a/src', line)).stdout, /it ignores \S+samsa.config.yaml.*samsa up/)
+  t.notMatch((await machine.run('a/src', 'topics')).stdout, /orders/, 'the nearer broker wins')
+  t.notMatch((await machine.run('a/module', line)).stdout, /ignores/)
+})
+
+for (const signal of ['SIGINT', 'SIGKILL']) {
+  t.test(`${signal} to a waiting command also ends its broker`, async (t) => {
+    await using machine = new Machine(t, {
+      [A]: 'port: 0\nseed: rows.jsonl',
+      'a/rows.jsonl': '{"id":1}\n'.repeat(200_000),
+    })
+    await machine.run('a', 'up', { INTERRUPT_AT: 'samsa-data', PARENT_SIGNAL: signal })
+    const pid = Number(readFileSync(machine.path('interrupted'), 'utf8'))
+    await until(() => !isAlive(pid), 'the broker to exit')
+    t.strictSame(readdirSync(machine.path('samsa')), [])
+  })
+}
+
+t.test('a number of nodes that cannot work is refused before the directory changes', async (t) => {
+  await using machine = new Machine(t, { [A]: project() })
+  await machine.run('a', 'up')
+  machine.write({ [A]: project('tea', 'brokers: 3') })
+  t.match(await machine.run('a', 'up'), { exitCode: 0, stderr: /earlier data stays in samsa-data/ })
+  await machine.run('a', 'down')
+  const names = () => readdirSync(machine.path('a/samsa-cluster'), { recursive: true })
+  const before = names()
+  for (const nodes of ['brokers: 1', 'brokers: 3\ncontrollers: 3']) {
+    machine.write({ [A]: project('tea', nodes) })
+    t.match(await machine.run('a', 'up'), {
+      exitCode: 1,
+      stderr: /(3 brokers|1 controller).*\n.*up --fresh/,
+    })
+    t.strictSame(names(), before)
+  }
+  t.match(await machine.run('a', 'up --fresh'), { exitCode: 0 })
+})
+
+t.test('a directory without a history, and a reset, cause no report', async (t) => {
+  await using machine = new Machine(t, {
+    [A]: project('tea', 'controlPort: 0\ncontrolToken: hidden\nclock: virtual'),
+  })
+  for (const line of ['up', 'produce orders more', 'down']) await machine.run('a', line)
+  rmSync(machine.path('a/samsa-data/samsa-seeded-subjects'))
+  for (const line of ['up', 'clock advance 1h', 'produce orders more', 'reset', 'down', 'up']) {
+    t.match(await machine.run('a', line), SILENT, line)
+  }
+  t.notMatch((await machine.run('a', 'status --json')).stdout, /hidden|token=/)
+})
+
+t.test('the generated client settings connect', async (t) => {
+  const scram = 'users: { ada: x }\nconfig: { sasl.enabled.mechanisms: SCRAM-SHA-512 }'
+  const certificates = 'tls: { clientCertificates: required }'
+  for (const setUp of [
+    certificates,
+    `${certificates}\nacls: [{ user: ada, allow: All }]`,
+    `${certificates}\n${scram}`,
+    `${scram}\nbrokers: 2`,
+    'tls: true\nconfig: { listener.name.ssl.ssl.client.auth: required }',
+  ]) {
+    await using machine = new Machine(t, { [A]: project('tea', setUp) })
+    t.match(await machine.run('a', 'up --fresh'), SILENT, setUp)
+    t.match(await machine.run('a', 'records orders'), { ...SILENT, stdout: /tea/ }, setUp)
+  }
+})
+
+t.test('a command names its user if ACLs restrict it', async (t) => {
+  const access =
+    'users: { ada: x, root: y }\nacls: [{ user: ada, allow: [Read, DescribeConfigs], topic: other }, { user: root, allow: all }]'
+  await using machine = new Machine(t, { [A]: project('tea', access) })
+  const [, origin] = /console is at (\S+)\/console/.exec((await machine.run('a', 'up')).stdout)!
+  const [, option] = /as ada.*(--command-config \S+)/.exec(
+    (await machine.run('a', 'topics')).stderr,
+  )!
+  t.match(await machine.run('a', `topics ${option}`), { ...SILENT, stdout: /orders/ })
+  t.match(
+    (await machine.run('a', `health --control ${origin}`)).stderr,
+    /requires a token.*--control-token/,
+  )
+})
+
+t.test(
+  "a killed broker's address does not lead to the next user of its console port",
+  async (t) => {
+    await using machine = new Machine(t)
+    const [first, second, control] = [await freePort(), await freePort(), await freePort()]
+    const start = (port: number) =>
+      machine.spawn('', `start --memory --port ${port} --control-port ${control}`)
+    const killed = start(first)
+    await killed.ready()
+    await killed.kill('SIGKILL')
+    await start(second).ready()
+    for (const name of ['doctor', 'health']) {
+      t.not((await machine.run('', `${name} -b ${first}`)).exitCode, 0)
+      t.match(await machine.run('', `${name} -b ${second}`), SILENT)
+    }
+  },
+)

@@ -1,0 +1,54 @@
+import t from 'tap'
+import { BrokerRecord } from '../../../../src/cli/discovery/broker-record.js'
+import { findBrokerAt } from '../../../../src/cli/discovery/local-brokers.js'
+import { NodeDisk } from '../../../../src/env/disk/node-disk.js'
+import { directoryWith } from '../../../support/files.js'
+
+/** Simulates a broker that exits and removes its directory just before the lock is tested. */
+class VanishingDisk extends NodeDisk {
+  override lock(path: string) {
+    this.remove(path)
+    return super.lock(path)
+  }
+}
+
+const STATE = { pid: 1, addresses: 'node1:9092', startedMs: 0 }
+const CONSOLE = 'http://127.0.0.1:1/console/'
+const RECORDS = {
+  'this release': {
+    'samsa/one/state.json': JSON.stringify({
+      ...STATE,
+      isBackground: true,
+      host: 'node1',
+      consoleUrl: CONSOLE,
+    }),
+  },
+  'release 0.6': {
+    'samsa/one/state.json': JSON.stringify(STATE),
+    'samsa/at-9092/host': 'node1',
+    'samsa/console-9092/url': CONSOLE,
+  },
+}
+
+t.test('a broker that exits during a status check is reported as stopped', async (t) => {
+  const home = directoryWith(t, RECORDS['this release'])
+  const [found] = BrokerRecord.all({ XDG_STATE_HOME: home, TMPDIR: home }, new VanishingDisk())
+  t.equal(await found!.isRunning(), false)
+  t.match(found!.state, STATE)
+  await t.resolves(found!.remove())
+})
+
+for (const [release, files] of Object.entries(RECORDS)) {
+  t.test(`a broker of ${release} is found for loopback and --host, while it runs`, async (t) => {
+    const home = directoryWith(t, files)
+    const find = async (host: string) =>
+      (await findBrokerAt([{ host, port: 9092 }], { XDG_STATE_HOME: home, TMPDIR: home }))?.state
+        .consoleUrl
+    t.equal(await find('localhost'), undefined)
+    const lock = await new NodeDisk().lock(`${home}/samsa/one`)
+    t.equal(await find('localhost'), CONSOLE)
+    t.equal(await find('node1'), CONSOLE)
+    t.equal(await find('node2'), undefined)
+    lock.release()
+  })
+}
