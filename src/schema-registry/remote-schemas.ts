@@ -37,8 +37,17 @@ export class RemoteSchemas {
     return this.#transport.request('GET', `/schemas/ids/${id}/versions${queryText(query)}`)
   }
 
-  subjects(query: Query): Promise<readonly string[]> {
-    return this.#transport.request('GET', `/subjects${queryText(query)}`)
+  /** Reads all pages, because a registry can limit the size of each response. */
+  async subjects(query: Query): Promise<readonly string[]> {
+    const all = new Set<string>()
+    for (;;) {
+      const offset = all.size
+      const path = `/subjects${queryText({ ...query, offset: offset > 0 && `${offset}` })}`
+      for (const name of await this.#transport.request<readonly string[]>('GET', path))
+        all.add(name)
+      // A registry without pagination ignores the offset, and repeats the list.
+      if (all.size === offset) return [...all]
+    }
   }
 
   versions(subject: string, query: Query): Promise<readonly number[]> {

@@ -4,6 +4,8 @@ import {
   type SubjectSeed,
 } from '../../../harness/seed/schema-seed.js'
 import type { SchemaReference, SchemaType, SubjectSchema } from '../../../schema-registry/model.js'
+import type { SchemaRegistry } from '../../../schema-registry/registry.js'
+import { RegistryError } from '../../../schema-registry/registry-error.js'
 import type { RemoteSchemas } from '../../../schema-registry/remote-schemas.js'
 import { listed } from '../../../util/format.js'
 import { indentJson } from '../../../util/json.js'
@@ -15,6 +17,8 @@ const EXTENSIONS: Readonly<Record<SchemaType, string>> = {
   PROTOBUF: 'proto',
 }
 const MAX_FILE_NAME_LENGTH = 120
+/** Windows reserves these file names, with any extension. */
+const RESERVED_NAME = /^(con|prn|aux|nul|com\d|lpt\d)(?=\.|$)/
 const CONTEXT_PREFIX = /^:\.[^:]*:/
 /** The end of a subject's name with TopicNameStrategy, or TopicRecordNameStrategy and a namespace. */
 const SUBJECT_SUFFIX = /-(key|value|\w+(\.\w+)+)$/
@@ -31,21 +35,43 @@ export interface CopiedSchemas {
 /** The versions to copy, oldest first, by subject. */
 type Versions = ReadonlyMap<string, readonly SubjectSchema[]>
 
+/** The version number that an empty registry gave each accepted schema. Equal schemas share one. */
+type TrialNumbers = Map<SubjectSchema, number>
+
+export interface SubjectSelection {
+  readonly topics: readonly string[]
+  /** Whether to omit the subjects that are not named after one of the topics. */
+  readonly isFiltered: boolean
+}
+
 /**
  * Reads the latest schemas of a registry, and the versions that they reference.
- * @param topics selects the subjects that are named after these topics (default: all subjects)
+ * @param trial an empty registry, which shows the schemas that a start would reject or merge
  */
 export async function copySchemas(
   registry: RemoteSchemas,
-  topics: readonly string[] | undefined,
+  trial: SchemaRegistry,
+  { topics, isFiltered }: SubjectSelection,
 ): Promise<CopiedSchemas> {
   const all = await registry.subjects({})
-  const selected = all.filter((name) => topics?.includes(name.replace(SUBJECT_SUFFIX, '')) ?? true)
-  const versions = await readVersions(registry, selected)
+  const selected = all.filter(
+    (name) => !isFiltered || topics.includes(withoutContext(name).replace(SUBJECT_SUFFIX, '')),
+  )
+  const aliases = await findAliases(registry, topics, all)
+  const versions = await readVersions(registry, [...selected, ...aliases])
   const copied: CopiedSchemas = { subjects: new Map(), files: new Map(), notes: [] }
+  if (aliases.length > 0)
+    copied.notes.push(`copied aliases as separate subjects: ${listed(aliases)}`)
+  const numbers: TrialNumbers = new Map()
   for (const subject of inDependencyOrder(versions)) {
-    const own = versions.get(subject)!
-    const seeds = own.map((schema) => addFile(schema, versions, copied.files))
+    const rejection = await tryToRegister(trial, subject, versions, numbers)
+    if (rejection !== undefined) {
+      for (const each of versions.get(subject)!) numbers.delete(each)
+      copied.notes.push(`omitted the subject ${subject}, because ${rejection}`)
+      continue
+    }
+    const own = distinct(versions.get(subject)!, numbers)
+    const seeds = own.map((schema) => addFile(schema, versions, numbers, copied.files))
     if (own.length === 1) copied.subjects.set(subject, { versions: seeds })
     else {
       // The source checked each version against neighbours that may not be among these.
@@ -54,7 +80,7 @@ export async function copySchemas(
         `copied ${own.length} versions of ${subject} with compatibility NONE, because other schemas reference them`,
       )
     }
-    if (own.some(({ metadata, ruleSet }) => metadata || ruleSet)) {
+    if (versions.get(subject)!.some(({ metadata, ruleSet }) => metadata || ruleSet)) {
       copied.notes.push(`omitted the metadata and rules of ${subject}`)
     }
   }
@@ -66,11 +92,84 @@ export async function copySchemas(
   return copied
 }
 
+const withoutContext = (subject: string): string => subject.replace(CONTEXT_PREFIX, '')
+
+const isRejection = (error: unknown): error is RegistryError =>
+  error instanceof RegistryError && [403, 404, 409, 422].includes(error.status)
+
+/** Returns the subjects of topics that a registry resolves but does not list. */
+async function findAliases(
+  registry: RemoteSchemas,
+  topics: readonly string[],
+  subjects: readonly string[],
+): Promise<string[]> {
+  const known = new Set(subjects.map(withoutContext))
+  const unlisted = topics
+    .flatMap((topic) => [`${topic}-key`, `${topic}-value`])
+    .filter((name) => !known.has(name))
+  const found = await mapInBatches(unlisted, async (name) => {
+    try {
+      await registry.version(name, 'latest')
+      return [name]
+    } catch (error) {
+      if (isRejection(error)) return []
+      throw error
+    }
+  })
+  return found.flat()
+}
+
+/** Adds a subject's versions to `numbers`. @returns the reason if it cannot be loaded */
+async function tryToRegister(
+  trial: SchemaRegistry,
+  subject: string,
+  versions: Versions,
+  numbers: TrialNumbers,
+): Promise<string | undefined> {
+  try {
+    await trial.updateConfig(subject, { compatibilityLevel: 'NONE' })
+    for (const source of versions.get(subject)!) {
+      const references: SchemaReference[] = []
+      for (const reference of source.references) {
+        const version = numbers.get(referencedBy(source, reference, versions))
+        if (version === undefined) return `it references the omitted subject ${reference.subject}`
+        references.push({ ...reference, version })
+      }
+      const { schemaType, schema } = source
+      numbers.set(
+        source,
+        (await trial.register(subject, { schemaType, schema, references })).version,
+      )
+    }
+    return undefined
+  } catch (error) {
+    if (isRejection(error)) return `samsa rejects it: ${error.message}`
+    throw error
+  }
+}
+
+const referencedBy = (
+  source: SubjectSchema,
+  reference: SchemaReference,
+  versions: Versions,
+): SubjectSchema =>
+  versions.get(targetOf(source, reference))!.find(({ version }) => version === reference.version)!
+
+/** Keeps the last of the versions that differ only in their metadata or rules. */
+const distinct = (own: readonly SubjectSchema[], numbers: TrialNumbers): readonly SubjectSchema[] =>
+  own.filter(
+    (schema) => own.findLast((each) => numbers.get(each) === numbers.get(schema)) === schema,
+  )
+
 async function readVersions(
   registry: RemoteSchemas,
   subjects: readonly string[],
 ): Promise<Versions> {
-  const pending = await mapInBatches(subjects, (subject) => registry.version(subject, 'latest'))
+  // The response for an alias names its target.
+  const pending = await mapInBatches(subjects, async (subject) => ({
+    ...(await registry.version(subject, 'latest')),
+    subject,
+  }))
   const versions = new Map(pending.map((schema) => [schema.subject, [schema]]))
   // The loop also visits the schemas that it adds.
   for (const schema of pending) {
@@ -78,7 +177,10 @@ async function readVersions(
       const subject = targetOf(schema, reference)
       const known = versions.get(subject) ?? []
       if (known.some(({ version }) => version === reference.version)) continue
-      const found = await registry.version(subject, reference.version, { deleted: true })
+      const found = {
+        ...(await registry.version(subject, reference.version, { deleted: true })),
+        subject,
+      }
       versions.set(
         subject,
         [...known, found].sort((a, b) => a.version - b.version),
@@ -117,6 +219,7 @@ function inDependencyOrder(versions: Versions): Iterable<string> {
 function addFile(
   source: SubjectSchema,
   versions: Versions,
+  numbers: TrialNumbers,
   files: Map<string, string>,
 ): SchemaSeed {
   const { subject, version, schemaType, schema } = source
@@ -128,8 +231,9 @@ function addFile(
   )
   files.set(path, `${schemaType === 'PROTOBUF' ? schema.trimEnd() : indentJson(schema)}\n`)
   const references = source.references.map((reference) => {
-    const targets = versions.get(targetOf(source, reference))!
-    const number = targets.findIndex((each) => each.version === reference.version) + 1
+    const targets = distinct(versions.get(targetOf(source, reference))!, numbers)
+    const wanted = numbers.get(referencedBy(source, reference, versions))
+    const number = targets.findIndex((each) => numbers.get(each) === wanted) + 1
     // A reference to the latest version follows the edits of its file.
     return { ...reference, version: number === targets.length ? LATEST_VERSION : number }
   })
@@ -142,6 +246,7 @@ function unusedPath(name: string, extension: string, files: ReadonlyMap<string, 
     .toLowerCase()
     .replace(/\.(avsc|json|proto)$/, '')
     .replace(/^\.|[^\w.-]/g, '_')
+    .replace(RESERVED_NAME, '_$&')
     .slice(0, MAX_FILE_NAME_LENGTH)
   for (let number = 1; ; number++) {
     const path = `schemas/${base}${number === 1 ? '' : `-${number}`}.${extension}`

@@ -15,10 +15,13 @@ const INTERNAL_TOPIC =
   /^(__|_schemas$|_schema_encoders$|_dek_registry_keys$|_confluent|_redpanda|mm2-.*\.internal$)|\.checkpoints\.internal$|^(_|docker-)?connect-(configs|offsets|status)$/
 const KNOWN_CONFIGS: ConfigTable = { ...topicConfigs, ...schemaValidationConfigs }
 const REPLICATION_CONFIG = /^min\.insync\.replicas$|\.replication\.throttled\.replicas$/
+const HOURS_CONFIG = /^(retention|segment|segment\.jitter)\.ms$/
 const TIERED_STORAGE_CONFIG = /^(remote|local)\./
 
 export interface CopiedTopics {
   readonly topics: ReadonlyMap<string, TopicSeed>
+  /** The broker settings that the topics inherit, where the source does not use the default. */
+  readonly config: Readonly<Record<string, string>>
   /** Sentences about the omitted topics and configs. */
   readonly notes: readonly string[]
 }
@@ -41,6 +44,7 @@ export async function copyTopics(
     else if (partitions.length === 0) omit('topics without partitions', name)
     else selected.push({ name, partitions: partitions.length })
   }
+  const config: Record<string, string> = {}
   const topics = await mapInBatches(selected.sort(byName), async ({ name, partitions }) => {
     const entries = await explicitConfigs(cluster, name)
     if (entries === undefined)
@@ -48,13 +52,19 @@ export async function copyTopics(
     const configs: Record<string, string> = {}
     for (const entry of entries ?? []) {
       const reason = reasonToOmit(entry, hasRegistry)
-      if (reason === undefined) configs[entry.name] = entry.value!
-      else omit(`${entry.name}, because ${reason}`, name)
+      if (reason !== undefined) omit(`${entry.name}, because ${reason}`, name)
+      else if (entry.configSource === ConfigSource.DYNAMIC_TOPIC_CONFIG)
+        configs[entry.name] = entry.value!
+      else {
+        const setting = KNOWN_CONFIGS[entry.name]!.inherits
+        if (setting === undefined) configs[entry.name] = entry.value!
+        else config[setting] = entry.value!
+      }
     }
     return [name, { partitions, ...(Object.keys(configs).length > 0 && { configs }) }] as const
   })
   const notes = [...omissions].map(([what, names]) => `omitted ${what}: ${listed(names.sort())}`)
-  return { topics: new Map(topics), notes }
+  return { topics: new Map(topics), config, notes }
 }
 
 /** @returns undefined if the user may not read them */
@@ -65,7 +75,9 @@ async function explicitConfigs(
   try {
     const all = await describeConfigs(cluster.client, ConfigResourceType.TOPIC, topic)
     return all
-      .filter((each) => each.configSource === ConfigSource.DYNAMIC_TOPIC_CONFIG)
+      .filter(
+        (each) => each.configSource === ConfigSource.DYNAMIC_TOPIC_CONFIG || isInherited(each),
+      )
       .sort(byName)
   } catch (error) {
     const isDenied =
@@ -73,6 +85,14 @@ async function explicitConfigs(
     if (isDenied) return undefined
     throw error
   }
+}
+
+/** Tests whether a broker setting gives a topic another value than samsa's default. */
+function isInherited({ name, value, configSource }: ConfigEntry): boolean {
+  const key = KNOWN_CONFIGS[name]
+  // Kafka reports the default as the source of a value from log.retention.hours or log.roll.hours.
+  const isDefault = configSource === ConfigSource.DEFAULT_CONFIG && !HOURS_CONFIG.test(name)
+  return !isDefault && value !== null && value !== String(key?.defaultValue)
 }
 
 /** Returns undefined for a config that can be copied. */

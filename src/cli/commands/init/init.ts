@@ -1,6 +1,11 @@
 import yaml from 'yaml'
 import { namedPathType, writeNewFile } from '../../../env/disk/host-files.js'
+import { silentLogger } from '../../../env/logger.js'
+import { systemClocks } from '../../../env/time/clock.js'
+import { loadProject } from '../../../harness/project/project-file.js'
 import { PROJECT_SCHEMA } from '../../../harness/project/project-schema.js'
+import { memoryStorage } from '../../../harness/seed/seed-storage.js'
+import { SchemaRegistry } from '../../../schema-registry/registry.js'
 import { RemoteSchemas } from '../../../schema-registry/remote-schemas.js'
 import { counted } from '../../../util/format.js'
 import type { CommandContext, CommandOutput } from '../../context/command.js'
@@ -8,21 +13,25 @@ import { LazyConnections } from '../../context/connections.js'
 import { registryUrl } from '../../context/schema-store.js'
 import { findProjectFile, PROJECT_FILE } from '../../discovery/project-discovery.js'
 import { UsageError } from '../../parsing/usage.js'
+import { startTrial } from '../../start/trial-start.js'
 import { escapeControls } from '../../terminal/terminal.js'
-import { copySchemas } from './copy-schemas.js'
+import { type CopiedSchemas, copySchemas, type SubjectSelection } from './copy-schemas.js'
 import { type CopiedTopics, copyTopics } from './copy-topics.js'
 
 const INSTALLED_SCHEMA = 'node_modules/samsa/docs/samsa.schema.json'
 
-const HEADER = `# The Kafka set-up of this project. "samsa start" reads it, and so do tests that name it:
+const RETENTION = 'log.retention.ms'
+
+const HEADER = `# The Kafka set-up of this project. "samsa up" reads it, and so do tests that name it:
 # startBroker({ project: '${PROJECT_FILE}' }). Paths are relative to this file.
 profile: fast # short waits for consumers; in CI, set SAMSA_PROFILE=ci
 port: 9092 # tests use a free port
 `
 
 const EXAMPLE = `# schemaRegistry: true
-# config: # Kafka broker settings
-#   num.partitions: 3
+config: # Kafka broker settings
+  log.retention.ms: -1 # keeps records, which otherwise expire after seven days
+  # num.partitions: 3
 seed:
   topics:
     greetings: { partitions: 1 }
@@ -58,9 +67,34 @@ export async function init(call: CommandContext): Promise<CommandOutput> {
   const modeline = isInstalled ? `# yaml-language-server: $schema=${INSTALLED_SCHEMA}\n` : ''
   const all = new Map([...files, [PROJECT_FILE, modeline + HEADER + body]])
   for (const path of all.keys()) requireAbsent(path)
+  if (call.has('from')) await requireStartable(all)
   for (const [path, text] of all) writeNewFile(path, text)
-  const done = `wrote ${PROJECT_FILE} with ${summary}; run samsa start to use it`
+  const done = `wrote ${PROJECT_FILE} with ${summary}; run samsa up to use it`
   return { json: { files: [...all.keys()], notes }, lines: [...notes.map(escapeControls), done] }
+}
+
+/** @param files the text of the project's files, by path */
+async function requireStartable(files: ReadonlyMap<string, string>): Promise<void> {
+  const storage = memoryStorage(
+    new Map([...files].map(([path, text]) => [path, Buffer.from(text)])),
+  )
+  try {
+    const {
+      options: { config = {}, schemaRegistry },
+      seeds,
+    } = await loadProject(PROJECT_FILE, storage)
+    const trial = await startTrial({
+      config,
+      seeds,
+      schemaRegistryPort: schemaRegistry ? 0 : undefined,
+    })
+    await trial.close()
+  } catch (error) {
+    throw new Error(
+      `the copy does not start, so nothing was written: ${(error as Error).message}. Use --topics to copy only other topics`,
+      { cause: error },
+    )
+  }
 }
 
 function requireAbsent(path: string): void {
@@ -73,18 +107,66 @@ function requireAbsent(path: string): void {
 async function copyCluster(call: CommandContext): Promise<Draft> {
   const url = call.value('schema-registry')
   const registry = url === undefined ? undefined : new RemoteSchemas(registryUrl(url))
-  const { topics, notes } = await readTopics(call)
+  const { topics, ...source } = await readTopics(call)
+  const config = { ...source.config, [RETENTION]: -1 }
+  const notes = [...source.notes]
+  const { [RETENTION]: retention = '-1' } = source.config
+  if (retention !== '-1')
+    notes.push(`set ${RETENTION} to -1 instead of ${retention}, so that seed records do not expire`)
   const summary = counted(topics.size, 'topic')
   if (registry === undefined) {
-    return { body: yaml.stringify({ seed: { topics } }), files: new Map(), summary, notes }
+    return { body: yaml.stringify({ config, seed: { topics } }), files: new Map(), summary, notes }
   }
-  const copied = await copySchemas(registry, call.has('topics') ? [...topics.keys()] : undefined)
+  const copied = await readSchemas(registry, {
+    topics: [...topics.keys()],
+    isFiltered: call.has('topics'),
+  })
+  const [first, ...later] = schemaSections(copied)
+  const seed = { topics, ...first }
   return {
-    body: yaml.stringify({ schemaRegistry: true, seed: { topics, schemas: copied.subjects } }),
+    body: yaml.stringify({
+      schemaRegistry: true,
+      config,
+      seed: later.length > 0 ? [seed, ...later] : seed,
+    }),
     files: copied.files,
     summary: `${summary} and ${counted(copied.subjects.size, 'subject')}`,
     notes: [...notes, ...copied.notes],
   }
+}
+
+async function readSchemas(
+  source: RemoteSchemas,
+  selection: SubjectSelection,
+): Promise<CopiedSchemas> {
+  const broker = await startTrial({})
+  const trial = new SchemaRegistry({
+    brokers: () => broker.parts.usable,
+    clocks: systemClocks,
+    logger: silentLogger,
+  })
+  try {
+    return await copySchemas(source, trial, selection)
+  } finally {
+    await trial.close()
+    await broker.close()
+  }
+}
+
+/** Starts a new seed at each subject with a numeric name, because a seed loads those before all others. */
+function schemaSections({
+  subjects,
+}: CopiedSchemas): readonly { schemas: Map<unknown, unknown> }[] {
+  const sections = [{ schemas: new Map<unknown, unknown>() }]
+  for (const [name, subject] of subjects) {
+    const hasReferences = subject.versions?.some(({ references }) => references !== undefined)
+    if (/^\d+$/.test(name) && hasReferences) sections.push({ schemas: new Map() })
+    const key = new yaml.Scalar(name)
+    // Without quotes, this is a merge key.
+    if (name === '<<') key.type = 'QUOTE_DOUBLE'
+    sections.at(-1)!.schemas.set(key, subject)
+  }
+  return sections
 }
 
 async function readTopics({ has, value, environment }: CommandContext): Promise<CopiedTopics> {
