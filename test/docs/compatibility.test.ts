@@ -62,7 +62,17 @@ t.test('docs/reference/cli.md covers every command and option, with valid exampl
 })
 
 /** Commands that need no running broker. Other tests run them. */
-const STANDALONE_COMMANDS = ['init', 'explore', 'playground', 'lab', 'decode', 'tap', 'format']
+const STANDALONE_COMMANDS = [
+  'init',
+  'up',
+  'down',
+  'explore',
+  'playground',
+  'lab',
+  'decode',
+  'tap',
+  'format',
+]
 
 /** The error for valid arguments when no broker is available. */
 const NO_BROKER_ERROR = /^no control API specified|^no address|^no broker is running/
