@@ -1,7 +1,6 @@
 import type { Brokers } from '../../client/brokers.js'
 import { knownTopic } from '../../client/metadata.js'
 import { partitionForKey } from '../../client/partitioner.js'
-import { KafkaError } from '../../protocol/errors.js'
 import { groupBy } from '../../util/group-by.js'
 import type { SourceRecord } from '../read/record-source.js'
 import { ATTEMPTS_HEADER, type Origin, originOf } from './dead-letter-headers.js'
@@ -14,6 +13,7 @@ import {
   sizeBound,
 } from './produce-records.js'
 import { describeTarget, type ImportTopic, RecordImport, type SendBatch } from './record-import.js'
+import { RejectedRecordError } from './record-summary.js'
 import {
   requireSameSource,
   type SelectedRange,
@@ -183,8 +183,8 @@ export class RecordResend {
     try {
       return [...input.check(topics, options.nowMs()), ...(await input.validate(topics, options))]
     } catch (error) {
-      if (!(error instanceof KafkaError) || this.count === 1) throw error
-      const rejected = this.#selected.find(({ at }) => error.message.startsWith(`${at}:`))
+      if (!(error instanceof RejectedRecordError) || this.count === 1) throw error
+      const rejected = this.#selected.find(({ at }) => at === error.at)
       if (rejected === undefined) throw error
       const { partition, offset } = rejected.stored
       error.message += `. To resend the other records, use a filter, or run samsa resend with --partition ${partition} --until ${offset}, then with --partition ${partition} --from ${offset + 1}, and with --partition N for any other partition`

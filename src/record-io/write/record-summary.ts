@@ -166,5 +166,17 @@ export class RecordSummary {
 const limit = (text: string | null | undefined): number =>
   text == null || Number(text) < 0 ? Number.POSITIVE_INFINITY : Number(text)
 
+/** A topic would reject a record. */
+export class RejectedRecordError extends KafkaError {
+  /** @param at the record's place in its input */
+  constructor(
+    readonly at: string,
+    code: ErrorCode,
+    message: string,
+  ) {
+    super(code, message)
+  }
+}
+
 export const rejection = (at: string, target: string, code: ErrorCode, cause: string): KafkaError =>
-  new KafkaError(code, `${at}: ${target}: ${errorName(code)}: ${cause}`)
+  new RejectedRecordError(at, code, `${at}: ${target}: ${errorName(code)}: ${cause}`)

@@ -17,6 +17,7 @@ import { Formats } from '../../schema-registry/formats.js'
 import { SchemasLog } from '../../schema-registry/schemas-log.js'
 import type { SchemaState } from '../../schema-registry/state/schema-state.js'
 import { DEFAULT_CONTEXT } from '../../schema-registry/state/subject-name.js'
+import type { RejectedRecord } from '../../schema-registry/validation/batch-check.js'
 import { BatchCheck, type BatchCheckOptions } from '../../schema-registry/validation/batch-check.js'
 import { SubjectLookup } from '../../schema-registry/validation/subject-lookup.js'
 import type { RecordSource, SourceRecord } from '../read/record-source.js'
@@ -110,10 +111,9 @@ function strategyOf(configs: TopicConfigs, part: SchemaCheck['part']): SchemaChe
   return (name ?? 'TopicNameStrategy') as SchemaCheck['strategy']
 }
 
-interface InvalidRecord {
+interface InvalidRecord extends RejectedRecord {
   readonly at: string
   readonly topic: string
-  readonly reason: string
 }
 
 /** One pass over all records of an input. */
@@ -142,7 +142,7 @@ class InputCheck {
     const names = others.map(({ at }, i) => (i + 1 < MAX_NAMED_RECORDS ? at : 'and more'))
     const also = names.length === 0 ? '' : `. Also invalid: ${names.join('; ')}`
     const { configs } = this.input.topics.get(first.topic)!
-    const { reason, advice } = withNextStep(first.reason, {
+    const { reason, advice } = withNextStep(first, {
       schemas: this.input.schemas,
       subjectOf: (part) =>
         strategyOf(configs, part) === 'TopicNameStrategy' ? `${first.topic}-${part}` : 'SUBJECT',
@@ -176,13 +176,13 @@ class InputCheck {
       if (avroSchema) setSchemaId(record.value!, this.#avroId)
     const records = batch.map(({ record }) => record)
     const content = buildBatch({ records, timestamp: 0 }).subarray(HEADER_SIZE)
-    const reasons: string[] = []
+    const rejected: RejectedRecord[] = []
     for (const options of checks) {
       for (const error of await new BatchCheck(options).run(content, batch.length)) {
-        reasons[error.batchIndex] ??= error.batchIndexErrorMessage!
+        rejected[error.index] ??= error
       }
     }
-    return reasons.flatMap((reason, i) => ({ at: batch[i]!.at, topic: batch[i]!.topic, reason }))
+    return rejected.flatMap((each, i) => ({ ...each, at: batch[i]!.at, topic: batch[i]!.topic }))
   }
 
   /** Returns separate checks for keys and values, because only one of them may be renumbered. */

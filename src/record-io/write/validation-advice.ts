@@ -1,4 +1,4 @@
-import { NO_SCHEMA_ID } from '../../schema-registry/validation/batch-check.js'
+import type { RejectedRecord } from '../../schema-registry/validation/batch-check.js'
 import { shellQuote } from '../../util/shell-quote.js'
 import type { ExportedSchema } from '../schemas/exported-schemas.js'
 
@@ -11,25 +11,23 @@ interface AdviceContext {
   readonly serializerAdvice: SerializerAdvice | undefined
 }
 
-const UNREGISTERED = /has schema id (\S+), which is not registered under subject (.+)$/
-
 /** Adds the next step to the broker's reason for rejecting a record, which addresses a Kafka client. */
 export function withNextStep(
-  reason: string,
+  { reason, cause }: RejectedRecord,
   context: AdviceContext,
 ): { readonly reason: string; readonly advice?: string } {
-  for (const part of ['key', 'value'] as const) {
-    if (!reason.endsWith(`${part} ${NO_SCHEMA_ID}`)) continue
+  if (cause === undefined) return { reason }
+  if (cause.code === 'no-schema-id') {
+    const { part } = cause
     const step = context.serializerAdvice?.(part, context.subjectOf(part))
     if (step === undefined) return { reason }
     return {
-      reason: reason.replace(NO_SCHEMA_ID, 'has no schema id'),
+      reason: `Schema validation failed: the ${part} has no schema id`,
       advice: `To serialize the ${part}s with a registered schema, ${step}`,
     }
   }
-  const [, id, subject] = UNREGISTERED.exec(reason) ?? []
-  if (subject === undefined) return { reason }
-  const exported = context.schemas.find((each) => String(each.id) === id || each.guid === id)
+  const { id, subject } = cause
+  const exported = context.schemas.find((each) => each.id === id || each.guid === id)
   return { reason, advice: registrationAdvice(subject, exported) }
 }
 

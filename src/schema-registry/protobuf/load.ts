@@ -3,6 +3,7 @@ import { type FileDescriptorProto, FileDescriptorSetSchema } from '@bufbuild/pro
 import { builtIn } from './built-in.js'
 import { link } from './link.js'
 import { mapEntries } from './map-entries.js'
+import { MissingImportError } from './missing-import-error.js'
 import { interpretOptions } from './options.js'
 import { isBase64, type Parsed, parse } from './parse.js'
 import { printFile } from './print/index.js'
@@ -138,7 +139,7 @@ class Files {
     }
     if (this.#path.length > IMPORT_DEPTH_MAX) throw new SyntaxError('imports are nested too deeply')
     const file = this.#texts.get(name) ?? builtIn(name)
-    if (file === undefined) throw new SyntaxError(`no reference matches the import "${name}"`)
+    if (file === undefined) throw new MissingImportError(name)
     if (typeof file === 'string') this.add(name, file)
     else {
       for (const dependency of file.dependency) this.#import(dependency)

@@ -3,13 +3,12 @@ import { yieldToEventLoop } from '../../env/time/scheduler.js'
 import { type RecordHeader, readHeaders } from '../../protocol/records/record.js'
 import { RecordCursor, type RecordOutline } from '../../protocol/records/record-scan.js'
 import { VarintReader } from '../../protocol/records/varint.js'
-import type { RecordError } from '../../storage/validation/record-validation-error.js'
 import { excerpt } from '../../util/format.js'
 import { type EncodedData, encodedData, HEADERS, prefixedId } from '../decoding/framing.js'
 import type { Formats } from '../formats.js'
 import type { SubjectSchema } from '../model.js'
 import type { SchemaState } from '../state/schema-state.js'
-import type { Lookup, SubjectLookup } from './subject-lookup.js'
+import type { Lookup, RejectionCause, SubjectLookup } from './subject-lookup.js'
 
 /** The check stops after this number of invalid records. */
 const MAX_ERRORS = 1000
@@ -18,9 +17,16 @@ const RECORDS_PER_SLICE = 2048
 /** A decoder's message can quote the data. */
 const MAX_PROBLEM_LENGTH = 700
 
-export const NO_SCHEMA_ID = 'has no schema id; write it with a schema registry serializer'
+const NO_SCHEMA_ID = 'has no schema id; write it with a schema registry serializer'
 
 type Part = SchemaCheck['part']
+
+export interface RejectedRecord {
+  /** The record's index in its batch. */
+  readonly index: number
+  readonly reason: string
+  readonly cause: RejectionCause | undefined
+}
 
 export interface BatchCheckOptions {
   readonly topic: string
@@ -49,7 +55,7 @@ interface Payload {
 /** Finds the records of one batch that fail a topic's schema checks. */
 export class BatchCheck {
   /** The first error of each record, by its index. */
-  readonly #errors = new Map<number, string>()
+  readonly #errors = new Map<number, RejectedRecord>()
   readonly #payloads = new Map<SubjectSchema, Payload[]>()
   /** After a check has run out of time, the remaining payloads are skipped. */
   #isAborted = false
@@ -57,14 +63,12 @@ export class BatchCheck {
   constructor(private readonly options: BatchCheckOptions) {}
 
   /** @param content the batch's uncompressed records */
-  async run(content: Buffer, count: number): Promise<RecordError[]> {
+  async run(content: Buffer, count: number): Promise<RejectedRecord[]> {
     for (const check of this.options.checks) {
       await this.#checkPart(new RecordCursor(content, count, false), check)
     }
     if (this.#errors.size === 0) return []
-    return [...this.#errors]
-      .sort(([a], [b]) => a - b)
-      .map(([batchIndex, batchIndexErrorMessage]) => ({ batchIndex, batchIndexErrorMessage }))
+    return [...this.#errors.values()].sort((a, b) => a.index - b.index)
   }
 
   async #checkPart(cursor: RecordCursor, check: SchemaCheck): Promise<void> {
@@ -97,7 +101,7 @@ export class BatchCheck {
     const headers = scan.mayHaveIdHeader ? headersOf(content, record) : []
     const data = encodedData({ key: bytes, value: bytes, headers }, part)
     if (data === undefined) {
-      this.#reject(record.index, part, NO_SCHEMA_ID)
+      this.#reject(record.index, part, NO_SCHEMA_ID, { code: 'no-schema-id', part })
       return undefined
     }
     const found = subjects.find(state, topic, scan.check, data)
@@ -108,7 +112,8 @@ export class BatchCheck {
 
   #applyLookup(scan: Scan, data: EncodedData, found: Lookup): void {
     const { cursor, check, mayHaveIdHeader, validIds } = scan
-    if ('problem' in found) this.#reject(cursor.record.index, check.part, found.problem)
+    if ('problem' in found)
+      this.#reject(cursor.record.index, check.part, found.problem, found.cause)
     else if (this.options.decodes) this.#addPayload(found.schema, cursor.record.index, data)
     else if (!mayHaveIdHeader && hasOneSubject(found.schema, check)) validIds.push(data.schema)
   }
@@ -139,10 +144,10 @@ export class BatchCheck {
     this.#payloads.clear()
   }
 
-  #reject(index: number, part: Part, problem: string): void {
+  #reject(index: number, part: Part, problem: string, cause?: RejectionCause): void {
     if (this.#errors.has(index) || this.#errors.size >= MAX_ERRORS) return
-    const reason = excerpt(problem, MAX_PROBLEM_LENGTH)
-    this.#errors.set(index, `Schema validation failed: the ${part} ${reason}`)
+    const reason = `Schema validation failed: the ${part} ${excerpt(problem, MAX_PROBLEM_LENGTH)}`
+    this.#errors.set(index, { index, reason, cause })
   }
 }
 

@@ -97,8 +97,11 @@ export class RegistryValidator implements SchemaValidator {
       : check.run(content, count))
     if (errors.length === 0) return
     // Several clients show only the error code.
-    this.#warn(`Rejected a batch for topic ${topic}: ${errors[0]!.batchIndexErrorMessage}`)
-    throw new RecordValidationError(ErrorCode.INVALID_RECORD, errors)
+    this.#warn(`Rejected a batch for topic ${topic}: ${errors[0]!.reason}`)
+    throw new RecordValidationError(
+      ErrorCode.INVALID_RECORD,
+      errors.map(({ index, reason }) => ({ batchIndex: index, batchIndexErrorMessage: reason })),
+    )
   }
 
   /** Tests without a request whether all committed schemas are replayed. An in-sync replica has them all. */

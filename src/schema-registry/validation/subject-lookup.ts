@@ -5,8 +5,15 @@ import type { SubjectSchema } from '../model.js'
 import type { SchemaState } from '../state/schema-state.js'
 import { DEFAULT_CONTEXT, normalizeSubject } from '../state/subject-name.js'
 
+/** The causes of a rejection for which an import has advice. */
+export type RejectionCause =
+  | { readonly code: 'no-schema-id'; readonly part: SchemaCheck['part'] }
+  | { readonly code: 'not-in-subject'; readonly id: number | string; readonly subject: string }
+
 /** The registered version that a key or value references, or the reason why there is none. */
-export type Lookup = { readonly schema: SubjectSchema } | { readonly problem: string }
+export type Lookup =
+  | { readonly schema: SubjectSchema }
+  | { readonly problem: string; readonly cause?: RejectionCause }
 
 /** Finds a record's schema under the subject that the topic's subject name strategy selects. */
 export class SubjectLookup {
@@ -58,7 +65,10 @@ function findInSubject(state: SchemaState, subject: string, id: number | string)
   const schema = versions.findLast((each) => !each.deleted && (each.id === id || each.guid === id))
   if (schema !== undefined) return { schema }
   if (findAnywhere(state, id) === undefined) return unknownSchema(id)
-  return { problem: `has schema id ${id}, which is not registered under subject ${subject}` }
+  return {
+    problem: `has schema id ${id}, which is not registered under subject ${subject}`,
+    cause: { code: 'not-in-subject', id, subject },
+  }
 }
 
 function findAnywhere(state: SchemaState, id: number | string): SubjectSchema | undefined {

@@ -18,6 +18,7 @@ import {
   hasSizeOfLong,
   isPlainValue,
 } from '../../../schema-registry/decoding/framing.js'
+import { MissingImportError } from '../../../schema-registry/protobuf/missing-import-error.js'
 import { RegistryError } from '../../../schema-registry/registry-error.js'
 import type { CommandContext } from '../../context/command.js'
 import { openSchemaStore, readSchemaFile, type SchemaStore } from '../../context/schema-store.js'
@@ -177,10 +178,10 @@ async function localSchema(call: CommandContext, part: Part): Promise<LocalSchem
   try {
     return await (isProto(file) ? localProtobuf(schema, readImport, message) : localAvro(schema))
   } catch (error) {
-    const reason = (error as Error).message.replace(
-      /no reference matches the import (".*")/,
-      'cannot find the import $1; specify its directory with --proto-path',
-    )
+    const reason =
+      error instanceof MissingImportError
+        ? `cannot find the import "${error.path}"; specify its directory with --proto-path`
+        : (error as Error).message
     throw new Error(`${file}: ${reason}`, { cause: error })
   }
 }

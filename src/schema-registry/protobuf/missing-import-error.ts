@@ -1,0 +1,6 @@
+/** Neither a reference nor a built-in file has the path that a schema imports. */
+export class MissingImportError extends SyntaxError {
+  constructor(readonly path: string) {
+    super(`no reference matches the import "${path}"`)
+  }
+}
