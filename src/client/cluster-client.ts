@@ -104,6 +104,7 @@ export class ClusterClient implements Brokers {
   #responsiveId: number | undefined
   /** Whether any broker has been reached at its advertised address. */
   #isAnyReached = false
+  #isConnected = false
 
   private constructor(
     private readonly first: SocketTransport,
@@ -134,6 +135,7 @@ export class ClusterClient implements Brokers {
             return brokers.topics([])
           throw error
         })
+        brokers.#isConnected = true
         return brokers
       } catch (error) {
         brokers.close()
@@ -257,7 +259,7 @@ export class ClusterClient implements Brokers {
         failure ??= error
       }
     }
-    if (others.length === 0) throw failure
+    if (!this.#isConnected) throw failure
     const message = `all brokers are unreachable (${failure!.message})`
     throw new KafkaError(ErrorCode.BROKER_NOT_AVAILABLE, message, { cause: failure })
   }

@@ -32,7 +32,10 @@ function isCommitted(topic: ModelTopic, record: WrittenRecord): boolean {
 }
 
 async function randomStart(cluster: CommandCluster, topic: ModelTopic): Promise<Condition> {
-  const { offset, timestamp } = cluster.pick(topic.written)
+  const { offset, timestamp: picked } = cluster.pick(topic.written)
+  // A lookup also finds transaction markers, whose timestamps are later than those of all records.
+  const firstInTransaction = topic.written.find(({ outcome }) => outcome !== 'plain')
+  const timestamp = Math.min(picked, firstInTransaction?.timestamp ?? picked)
   const ends = await Promise.all(topic.indexes.map((each) => topic.endOffset(each)))
   const known = new Set(topic.written)
   const { args, matches } = cluster.pick<Condition>([
