@@ -61,12 +61,12 @@ export async function retry<T>(
   const deadlineMs = clock.monotonicMs() + timeoutMs
   let excludedMs = 0
   for (;;) {
-    const startMs = clock.monotonicMs()
+    const startMs = excludesLongestAttempt ? clock.monotonicMs() : undefined
     try {
       return await attempt()
     } catch (error) {
       const nowMs = clock.monotonicMs()
-      if (excludesLongestAttempt) excludedMs = Math.max(excludedMs, nowMs - startMs)
+      if (startMs !== undefined) excludedMs = Math.max(excludedMs, nowMs - startMs)
       if (!shouldRetry(error) || nowMs - excludedMs >= deadlineMs) throw error
     }
     await pause(clock, backoffMs)

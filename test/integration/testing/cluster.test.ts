@@ -133,8 +133,8 @@ t.test('reports wait timeouts and invalid options', async (t) => {
   t.throws(() => cluster.degrade({ loss: 5 }), { message: /from 0 to 1/ })
   t.throws(() => cluster.degrade({ delayMs: -1 }), { message: /0 or more/ })
   await t.rejects(startCluster({ brokers: 0 }), { message: /brokers must be .*, got 0/ })
-  await t.rejects(startCluster({ brokers: 2, port: 65_535 }), { message: /up to at most 65535/ })
-  await t.rejects(startCluster({ port: 65_534 }), { message: /3 brokers need consecutive ports/ })
+  await t.rejects(startCluster({ brokers: 2, port: 65_535 }), { message: /not enough ports/ })
+  await t.rejects(startCluster({ port: 65_534 }), { message: /brokers 3: not enough ports/ })
   await t.rejects(startCluster({ replicas: 3 } as never), {
     message: /Unknown option replicas/,
   })
