@@ -34,6 +34,7 @@ import { cores } from './benchmarks/cores.js'
 import { dataCommands } from './benchmarks/data.js'
 import { defaultClients } from './benchmarks/defaults.js'
 import { embedding } from './benchmarks/embed.js'
+import { wrappedCommand } from './benchmarks/exec.js'
 import { shortSearch } from './benchmarks/explore.js'
 import { fetching } from './benchmarks/fetch.js'
 import { firstStart } from './benchmarks/first.js'
@@ -102,6 +103,7 @@ const samsaOnly: Benchmarks = {
   first: firstStart,
   commands: shortCommands,
   embed: embedding,
+  exec: wrappedCommand,
   explore: shortSearch,
   isolated,
   validation,

@@ -55,6 +55,7 @@ const SUBFOLDERS: Record<string, readonly string[]> = {
     'parsing',
     'discovery',
     'start',
+    'exec',
     'storage',
     'context',
     'tools',

@@ -6,6 +6,7 @@ import { build } from 'esbuild'
 /** Targets of `import()` that the client bundle omits. `src/cli/client-bundle.ts` lists its commands. */
 const OMITTED_FROM_CLIENT = [
   'src/cli/start/start.js',
+  'src/cli/exec/exec.js',
   'src/cli/start/options/container.js',
   'src/cli/commands/traffic/decode/',
   'src/cli/terminal/log.js',

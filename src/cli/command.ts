@@ -1,6 +1,8 @@
 import type { CompiledScript } from '../env/process/compiled-script.js'
-import { type Invocation, parseCommandLine } from './program.js'
+import { type Invocation, isJsonStart, parseCommandLine } from './program.js'
 import { FAILED, reportError, USAGE_ERROR } from './report-error.js'
+import { errorLine, readyLine } from './start/json-result.js'
+import type { StartArguments } from './start/options/arguments.js'
 import { welcome } from './start/welcome.js'
 import { isClosedPipe } from './terminal/output-error.js'
 import { exitProcess } from './terminal/signals.js'
@@ -18,8 +20,17 @@ declare const SAMSA_VERSION: string
 
 const BACKGROUND = '--background'
 
-/** Runs a command, loading only its own implementation. @returns the exit code */
-async function run(given: readonly string[], bundle?: CompiledScript): Promise<number> {
+/**
+ * Runs a command, loading only its own implementation.
+ *
+ * @param onReady called when the broker of `samsa start` is ready
+ * @returns the exit code
+ */
+async function run(
+  given: readonly string[],
+  onReady: () => void,
+  bundle?: CompiledScript,
+): Promise<number> {
   const script = given[0] === 'tool' ? await import('./tools/server-start.js') : undefined
   const args = script?.serverStartArguments(given) ?? given
   const invocation = await parseCommandLine(args)
@@ -27,9 +38,14 @@ async function run(given: readonly string[], bundle?: CompiledScript): Promise<n
     const { start } = await import('./start/start.js')
     const readyLines = (await script?.kafkaReadyLines(invocation.args)) ?? []
     return start(invocation.args, () => {
+      onReady()
       bundle?.saveOnExit('start', () => true)
       for (const line of readyLines) print(line)
     })
+  }
+  if (invocation.kind === 'exec') {
+    const { exec } = await import('./exec/exec.js')
+    return exec(invocation.parsed, () => bundle?.saveOnExit('exec', () => true))
   }
   bundle?.saveOnExit(useOf(invocation), (code) => code !== FAILED && code !== USAGE_ERROR)
   // A tool finishes its work, such as committing offsets, even if its output is closed.
@@ -43,8 +59,7 @@ async function run(given: readonly string[], bundle?: CompiledScript): Promise<n
   let exitCode = 0
   if (invocation.kind === 'help') lines = invocation.lines
   else if (invocation.kind === 'version') lines = [SAMSA_VERSION]
-  else if (invocation.kind === 'start')
-    lines = await startInBackground(args, invocation.args.projectNote)
+  else if (invocation.kind === 'start') lines = await startInBackground(args, invocation.args)
   else if (invocation.kind === 'completion') {
     const { completion } = await import('./completion.js')
     lines = await completion(invocation.args, process.env)
@@ -78,11 +93,13 @@ function useOf(invocation: Invocation): string {
 
 async function startInBackground(
   args: readonly string[],
-  projectNote: string | undefined,
+  { projectNote, json }: StartArguments,
 ): Promise<readonly string[]> {
   const { launch, startedOf } = await import('./start/launch.js')
   const foreground = args.filter((each) => each !== BACKGROUND)
-  const started = { ...startedOf(await launch(foreground, process.env)), projectNote }
+  const state = await launch(foreground, process.env)
+  const started = { ...startedOf(state), projectNote }
+  if (json) return [readyLine(started, state.pid)]
   return welcome(started, process.env, isStdoutTerminal() ? 'background' : undefined)
 }
 
@@ -92,7 +109,16 @@ async function startInBackground(
  * @param bundle the running script, whose compile cache the command extends
  */
 export function runCommand(args: readonly string[], bundle?: CompiledScript): void {
-  void run(args, bundle)
-    .catch((error) => reportError(error, printStderr))
+  let isReady = false
+  const onReady = (): void => {
+    isReady = true
+  }
+  void run(args, onReady, bundle)
+    .catch((error) => {
+      const exitCode = reportError(error, printStderr)
+      // This comes last, because a kit stops the process when it has read the line.
+      if (!isReady && isJsonStart(args)) print(errorLine(error))
+      return exitCode
+    })
     .then(exitProcess)
 }

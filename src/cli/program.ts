@@ -1,6 +1,7 @@
 // The command tree. Only the definition of the invoked command is loaded.
 
 import type { CommandForm } from './context/command.js'
+import { EXEC, parseExec } from './exec/exec-command.js'
 import { nounAdvice, resolveAliases } from './parsing/command-aliases.js'
 import {
   type CommandDefinition,
@@ -20,6 +21,7 @@ import { START } from './start/options/start-command.js'
 const SUMMARIES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'Run a broker:': {
     start: 'Start a broker or cluster (default command)',
+    exec: 'Run a test command with a broker of its own',
     'init, up, down': 'Write a samsa.config.yaml, and run or stop its broker',
     'status, logs, stop': 'List, inspect and stop background brokers',
     console: 'Open the web console',
@@ -42,8 +44,7 @@ const SUMMARIES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   'Other commands:': {
     explore: 'Find bugs in a Kafka application by disturbing its test',
-    playground: 'Learn Kafka on a cluster that runs in the browser',
-    lab: 'Run experiments that show how Kafka works',
+    'playground, lab': 'Learn Kafka in the browser, or from guided experiments',
     decode: 'Decode Kafka frames, packet captures and log files',
     tap: 'Proxy another Kafka cluster and inspect its traffic',
     completion: 'Print a completion script for bash, zsh or fish',
@@ -93,7 +94,9 @@ const COMPLETION = passThrough(
 
 /** @param name one of {@link COMMAND_NAMES} */
 export async function loadDefinition(name: string): Promise<CommandDefinition> {
-  return [START, TOOL, COMPLETION].find((each) => each.name === name) ?? loadClientCommand(name)
+  return (
+    [START, EXEC, TOOL, COMPLETION].find((each) => each.name === name) ?? loadClientCommand(name)
+  )
 }
 
 async function loadClientCommand(name: string): Promise<CommandDefinition<CommandForm>> {
@@ -112,6 +115,7 @@ export type Invocation =
   | { readonly kind: 'version' }
   | { readonly kind: 'start'; readonly args: StartArguments }
   | { readonly kind: 'tool' | 'completion'; readonly args: readonly string[] }
+  | { readonly kind: 'exec'; readonly parsed: ParsedArguments }
   | ClientInvocation
 
 /** Options for the cluster's address, which other tools accept before the command. */
@@ -126,6 +130,20 @@ export function resolveCommand(args: readonly string[]): readonly string[] {
   return resolveAliases(args)
 }
 
+/** Tests whether a command line is a start with `--json`, even if its options are invalid. */
+export function isJsonStart(args: readonly string[]): boolean {
+  if (!args.includes('--json')) return false
+  try {
+    const [name = ''] = resolveCommand(args)
+    return name.startsWith('-') || isStartOrFile(name)
+  } catch {
+    // Only the spellings of other commands are rejected here.
+    return false
+  }
+}
+
+const isStartOrFile = (word: string): boolean => word === 'start' || /[./\\]/.test(word)
+
 /** @throws UsageError */
 export async function parseCommandLine(given: readonly string[]): Promise<Invocation> {
   const args = resolveCommand(given)
@@ -138,6 +156,11 @@ export async function parseCommandLine(given: readonly string[]): Promise<Invoca
   if (/^kafka(-[a-z]+)+(\.sh)?$/.test(name))
     throw new UsageError(`unknown command '${name}'; did you mean samsa tool ${name}?`, 'tool')
   if (name === 'start' || !COMMAND_NAMES.includes(name)) return parseStart(args)
+  if (name === 'exec') {
+    const result = parseExec(rest)
+    if ('help' in result) return { kind: 'help', lines: result.help }
+    return { kind: 'exec', parsed: result.parsed }
+  }
   if (name === 'tool' || name === 'completion') {
     const result = parseCommand(createRootCommand(), await loadDefinition(name), rest)
     if ('help' in result) return { kind: 'help', lines: result.help }
@@ -180,7 +203,7 @@ async function parseStart(args: readonly string[]): Promise<Invocation> {
 
 /** @throws UsageError */
 function requireStartOrFile(word: string): void {
-  if (word === 'start' || /[./\\]/.test(word)) return
+  if (isStartOrFile(word)) return
   const reason = COMMAND_NAMES.includes(resolveAliases([word])[0]!)
     ? `the command '${word}' must come before its options`
     : `unknown command '${word}'${nounAdvice(word) || suggestion(word, COMMAND_NAMES)}`

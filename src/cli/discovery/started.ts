@@ -1,3 +1,5 @@
+import type { TestBroker } from '../../harness/test-broker.js'
+import type { TestCluster } from '../../harness/test-cluster.js'
 import type { LocalBrokers } from '../../observe/local-broker.js'
 
 /** Absolute paths of one user's client configuration files. */
@@ -39,5 +41,7 @@ export interface StartResult extends Started {
   readonly isLoginRestricted?: boolean | undefined
   /** Returns the brokers; undefined if this process runs none. */
   readonly running?: (() => LocalBrokers) | undefined
+  /** Undefined without the test features. */
+  readonly testBrokers?: TestBroker | TestCluster | undefined
   close(): Promise<void>
 }

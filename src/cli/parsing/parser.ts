@@ -20,6 +20,8 @@ export interface CommandSyntax extends OptionSet {
   readonly words: string
   /** Positional arguments: `TOPIC` is required, `[TOPIC]` optional, and `TOPIC...` repeatable. */
   readonly args?: readonly string[]
+  /** Replaces the usage line's default, in which the options come last. */
+  readonly usage?: string
   readonly help: string
   readonly examples?: readonly (readonly [line: string, description: string])[]
 }
@@ -127,7 +129,8 @@ function addCommand<Form extends CommandSyntax>(
     if (form === undefined) command.allowUnknownOption().allowExcessArguments()
     else command.description(form.help)
     const args = form === undefined ? ['COMMAND'] : (form.args ?? [])
-    command.usage([...args, ...(definition.isPassThrough ? [] : ['[options]'])].join(' '))
+    const options = definition.isPassThrough ? [] : ['[options]']
+    command.usage(form?.usage ?? [...args, ...options].join(' '))
     // These are ordinary options, so the other options are still validated, but the arguments are not.
     for (const event of ['option:help', 'option:version']) {
       command.on(event, () => {

@@ -26,6 +26,7 @@ import { openExecutor } from '../../node/open-executor.js'
 import type { LocalBrokers } from '../../observe/local-broker.js'
 import type { RegistryServer } from '../../schema-registry/http/registry-server.js'
 import { LazyRegistry } from '../../schema-registry/lazy-registry.js'
+import type { StartResult } from '../discovery/started.js'
 import { StartupTopics, seedOfTopics } from './image/startup-topics.js'
 
 export interface PlainBrokerOptions extends NodeConfiguration {
@@ -51,7 +52,7 @@ export interface PlainBrokerOptions extends NodeConfiguration {
 }
 
 /** The Kafka and HTTP listeners of a started node. Closing them stops the node. */
-export interface NodeListeners {
+export interface NodeListeners extends Pick<StartResult, 'testBrokers'> {
   readonly endpoints: readonly Endpoint[]
   readonly controlUrl?: string | undefined
   readonly consoleUrl?: string | undefined

@@ -28,7 +28,7 @@ import { resolveControlToken } from '../discovery/control-token.js'
 import { DEFAULT_PORT } from '../discovery/default-address.js'
 import { describeDifferences } from '../discovery/project-changes.js'
 import type { StartResult } from '../discovery/started.js'
-import { createLogger, NODE_VARIABLE } from '../terminal/log.js'
+import { createLogger, type LogFormat, NODE_VARIABLE } from '../terminal/log.js'
 import { exitProcess, Signals } from '../terminal/signals.js'
 import {
   ignoreClosedOutput,
@@ -45,6 +45,7 @@ import {
   seedOfTopics,
 } from './image/startup-topics.js'
 import { checkVolumes } from './image/volumes.js'
+import { readyLine } from './json-result.js'
 import { DEFAULT_CLUSTER_DIR, isSecured, type StartArguments } from './options/arguments.js'
 import { buildConfiguration } from './options/configuration.js'
 import {
@@ -71,11 +72,11 @@ const FAILED = 1
  */
 export async function start(given: StartArguments, onStarted: () => void): Promise<number> {
   ignoreClosedOutput()
-  const args = await withRelease(given.container ? withContainerOptions(given) : given)
+  const args = await completeArguments(given)
   const record = new OwnRecord(process.env)
   if (record.isBackground) await record.open()
   const level = args.logLevel ?? (isStderrTerminal() ? 'warn' : 'info')
-  const format = record.isBackground ? 'text' : isStderrTerminal() ? 'coloured' : 'json'
+  const format = record.isBackground ? 'text' : foregroundLogFormat(args)
   const baseLogger = createLogger(level, format)
   const { [NODE_VARIABLE]: node } = process.env
   const logger = node === undefined ? baseLogger : withFields(baseLogger, { node: Number(node) })
@@ -103,10 +104,7 @@ export async function start(given: StartArguments, onStarted: () => void): Promi
   const started = await startAndPublish(args, record, logger, onFailure)
   signals.isReady = true
   onStarted()
-  const place = isStdoutTerminal() ? 'foreground' : undefined
-  const { projectNote } = args
-  for (const line of welcome({ ...started, projectNote }, process.env, place)) print(line)
-  if (args.container) for (const line of startedLines(started.nodeId)) print(line)
+  for (const line of startupLines(args, started)) print(line)
   const closeHealthSocket = await reportHealth(logger)
   const requested = record.stopRequested().then(() => 0)
   const exitCode = await Promise.race([signals.stopped, failed, orphaned, requested])
@@ -118,7 +116,8 @@ export async function start(given: StartArguments, onStarted: () => void): Promi
   return exitCode
 }
 
-async function startAndPublish(
+/** Starts one node or a cluster, and writes its record. @throws Error with a user-facing message */
+export async function startAndPublish(
   args: StartArguments,
   record: OwnRecord,
   logger: Logger,
@@ -161,6 +160,25 @@ async function publish(
   if (warning !== undefined) logger.warn({ seed: true }, warning)
   await record.publish(state, args)
   if (comparison !== undefined) void record.refresh(compare, logger)
+}
+
+/** Adds the options that a container's variables and `--as-version` imply. */
+export const completeArguments = (given: StartArguments): Promise<StartArguments> =>
+  withRelease(given.container ? withContainerOptions(given) : given)
+
+function foregroundLogFormat({ json }: StartArguments): LogFormat {
+  if (json) return 'labelled'
+  return isStderrTerminal() ? 'coloured' : 'json'
+}
+
+function startupLines(
+  { json, container, projectNote }: StartArguments,
+  started: StartResult,
+): readonly string[] {
+  if (json) return [readyLine(started, process.pid)]
+  const place = isStdoutTerminal() ? 'foreground' : undefined
+  const lines = welcome({ ...started, projectNote }, process.env, place)
+  return container ? [...lines, ...startedLines(started.nodeId)] : lines
 }
 
 /** Opens the socket that the image's health check reads. Returns a function that closes it. */
@@ -279,6 +297,7 @@ function describeListeners(
     consoleUrl: running.consoleUrl,
     schemaRegistryUrl: running.schemaRegistry?.url,
     running: running.running,
+    testBrokers: running.testBrokers,
     close: () => running.close(),
   }
 }
@@ -352,6 +371,7 @@ async function startBrokers(
         schemaRegistryUrl: cluster.schemaRegistry?.url,
         controlUrl: cluster.controlUrl,
         consoleUrl: cluster.consoleUrl,
+        testBrokers: cluster,
         running: () => cluster.parts.running,
         close: () => cluster.close(),
       }
@@ -387,6 +407,7 @@ async function startTestBroker(
     controlUrl,
     consoleUrl,
     schemaRegistry,
+    testBrokers: broker,
     running: () => broker.parts.running,
     close,
   }

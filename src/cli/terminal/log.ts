@@ -12,7 +12,8 @@ export const NODE_VARIABLE = 'SAMSA_NODE'
 const COLOURS: Readonly<Record<number, number>> = { 20: 34, 30: 32, 40: 33, 50: 31 }
 const GREY = 90
 
-export type LogFormat = 'json' | 'text' | 'coloured'
+/** `labelled` is text that names samsa, for an output that other programs share. */
+export type LogFormat = 'json' | 'text' | 'coloured' | 'labelled'
 
 /**
  * Creates a pino logger. It uses no transport and writes synchronously, so no line is lost at exit.
@@ -24,12 +25,13 @@ export function createLogger(
   format: LogFormat,
   write: (line: string) => void = writeToStderr,
 ): Logger {
+  const label = format === 'labelled' ? 'samsa ' : ''
   const logger =
     format === 'json'
       ? pino({ level: 'debug', base: null, serializers: { err: serializeError } }, { write })
       : pino(
           { level: 'debug', base: null, nestedKey: 'fields', serializers: { err: inspectError } },
-          { write: (json) => write(textLine(JSON.parse(json), format === 'coloured')) },
+          { write: (json) => write(label + textLine(JSON.parse(json), format === 'coloured')) },
         )
   const threshold = { level: level === 'silent' ? 'OFF' : (level.toUpperCase() as Log4jLevel) }
   return new AdjustableLogger(logger, threshold)

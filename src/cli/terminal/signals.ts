@@ -1,17 +1,12 @@
 import type { Logger } from '../../env/logger.js'
 import { memoryInUse } from '../../env/net/host.js'
-import { HAS_SIGNALS } from '../../env/process/processes.js'
+import { HAS_SIGNALS, SAME_SIGNAL_MS } from '../../env/process/processes.js'
 import { systemClock } from '../../env/time/clock.js'
 import { isOnTerminal } from './terminal.js'
 
 /** Shell convention: 128 plus the signal number. SIGBREAK is Ctrl-Break on Windows. */
 const EXIT_CODES = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143, SIGBREAK: 149 } as const
 type Signal = keyof typeof EXIT_CODES
-/**
- * Signals within this interval count as one. Ctrl-C reaches the whole process group, and npm forwards it
- * again.
- */
-const SAME_SIGNAL_MS = 1000
 
 /** A broker's signal handling. As in Apache Kafka, the first signal starts a clean shutdown. */
 export class Signals {

@@ -164,7 +164,7 @@ function unlessGone<T>(read: () => T): T | undefined {
  * id after the parent has exited, so the watchdog can still find it. Creation times exclude reused ids.
  */
 const windowsWatchdog = (pid: number, startedMs: number): string => `
-[void][Console]::In.ReadToEnd()
+if ([Console]::In.ReadToEnd()) { exit }
 $all = Get-CimInstance Win32_Process
 function Stop-Children($id, $since) {
   foreach ($each in $all) {
@@ -177,8 +177,23 @@ $started = [DateTimeOffset]::FromUnixTimeMilliseconds(${startedMs}).LocalDateTim
 $reused = $all | Where-Object { $_.ProcessId -eq ${pid} -and $_.CreationDate -gt $started.AddSeconds(2) }
 if (-not $reused) { Stop-Children ${pid} $started }`
 
+/**
+ * Starts a process that kills the descendants of `pid` if its input ends without any text.
+ * @param startedMs the wall time just before `pid` started
+ */
+export function startWindowsWatchdog(pid: number, startedMs: number): ChildProcess {
+  const source = windowsWatchdog(pid, startedMs - SCAN_MS)
+  const script = Buffer.from(source, 'utf16le').toString('base64')
+  // Node's own children die with it. The shell's child survives, and then reads the end of its input.
+  return spawn(`powershell -NoProfile -NonInteractive -EncodedCommand ${script}`, {
+    shell: true,
+    stdio: ['pipe', 'ignore', 'ignore'],
+    windowsHide: true,
+  })
+}
+
 function launchOnWindows(command: Command, options: ProcessTreeOptions): Launched {
-  const startedMs = options.clock.now() - SCAN_MS
+  const startedMs = options.clock.now()
   // Programs such as npm are batch files, which only the shell can start.
   const child = spawn(typeof command === 'string' ? command : shellLine(command), {
     cwd: options.cwd,
@@ -188,13 +203,7 @@ function launchOnWindows(command: Command, options: ProcessTreeOptions): Launche
     windowsHide: true,
   })
   if (child.pid === undefined) return { child, killAll: () => {} }
-  const script = Buffer.from(windowsWatchdog(child.pid, startedMs), 'utf16le').toString('base64')
-  // Node's own children die with it. The shell's child survives, and then reads the end of its input.
-  const watchdog = spawn(`powershell -NoProfile -NonInteractive -EncodedCommand ${script}`, {
-    shell: true,
-    stdio: ['pipe', 'ignore', 'ignore'],
-    windowsHide: true,
-  })
+  const watchdog = startWindowsWatchdog(child.pid, startedMs)
   const swept = ended(watchdog, 'exit')
   const killAll = async (): Promise<void> => {
     if (child.exitCode === null) {
@@ -202,7 +211,7 @@ function launchOnWindows(command: Command, options: ProcessTreeOptions): Launche
       await ended(spawn('taskkill', args, { stdio: 'ignore', windowsHide: true }), 'exit')
       child.kill()
     }
-    watchdog.stdin.destroy()
+    watchdog.stdin!.destroy()
     await swept
   }
   return { child, killAll }

@@ -28,6 +28,7 @@ import { mergeObservations, publishPlan, readObservations } from './attached-bro
 import { TRIAL_VARIABLE } from './join.js'
 import { type Observation, Probe, type ProbedBrokers } from './probe.js'
 import { describeExit, type ServiceStop, Supervisor } from './supervisor.js'
+import { testVariables } from './test-variables.js'
 import { PARTITION_FACTOR, startBrokers } from './trial-brokers.js'
 import { TrialClock } from './trial-clock.js'
 
@@ -253,14 +254,14 @@ class Trial {
         // With this variable, `node --test` would report to our own test runner and always exit with 0.
         NODE_TEST_CONTEXT: undefined,
         ...setup.env,
-        KAFKA_BOOTSTRAP_SERVERS: address,
-        SPRING_KAFKA_BOOTSTRAP_SERVERS: address,
-        SAMSA_BOOTSTRAP: address,
-        SAMSA_CONTROL_URL: broker.controlUrl,
-        SAMSA_EXPLORE_TIMEOUT_MS: `${this.options.suggestedTimeoutMs}`,
-        SAMSA_RUN_DIR: this.directories.run,
+        ...testVariables({
+          bootstrapServers: address,
+          controlUrl: broker.controlUrl,
+          schemaRegistryUrl: broker.schemaRegistry!.url,
+          directory: this.directories.run,
+          suggestedTimeoutMs: this.options.suggestedTimeoutMs,
+        }),
         [TRIAL_VARIABLE]: setup.run === undefined ? this.directories.exchange : undefined,
-        SCHEMA_REGISTRY_URL: broker.schemaRegistry!.url,
       },
       onOutput: (text) => {
         this.#output[role] = (this.#output[role] + text).slice(-MAX_OUTPUT_LENGTH)

@@ -1,6 +1,7 @@
 // The loader of samsa.config.yaml, which every entry point uses.
-import { absolutePath } from '../../env/disk/absolute-path.js'
+import { absolutePath, currentDirectory } from '../../env/disk/absolute-path.js'
 import { namedPathType } from '../../env/disk/host-files.js'
+import { isAbsolute } from '../../env/disk/host-paths.js'
 import { type UnknownField, validationError } from '../../http/schema.js'
 import { nearestName } from '../../metadata/config/nearest-name.js'
 import { plainValue } from '../../record-io/values/exact-records.js'
@@ -11,13 +12,7 @@ import type { LoadedSeed } from '../seed/loaded-seed.js'
 import { checkSeed, type Seed } from '../seed/seed.js'
 import { MAX_MIB, readSeed, withFiles } from '../seed/seed-file.js'
 import { withLine } from '../seed/seed-lines.js'
-import {
-  directoryOf,
-  diskStorage,
-  pathIn,
-  requireFile,
-  type SeedStorage,
-} from '../seed/seed-storage.js'
+import { directoryOf, diskStorage, pathIn, type SeedStorage } from '../seed/seed-storage.js'
 import { parseYaml } from '../seed/seed-yaml.js'
 import type { Project, ProjectOptions } from './project.js'
 import { checkProjectOptions, checkProjectSeed } from './project-checks.js'
@@ -76,7 +71,12 @@ export async function readProject(
   path: string,
   storage: SeedStorage = diskStorage,
 ): Promise<ProjectDocument> {
-  const content = requireFile(storage, path, MAX_MIB.yaml)
+  const content = storage.read(path, MAX_MIB.yaml)
+  if (content === undefined) {
+    // A build tool can run tests in another directory than the one in which it was started.
+    const directory = isAbsolute(path) ? undefined : currentDirectory()
+    throw new TypeError(`${path}: no such file${directory ? ` in ${directory}` : ''}`)
+  }
   let locate = (message: string): string => `${path}: ${message}`
   try {
     const { json, outline, warnings } = await parseYaml(textOf(content))

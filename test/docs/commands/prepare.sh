@@ -145,6 +145,14 @@ write_programs() {
   chmod +x check ~/bin/*
 }
 
+# The user's test suites pass if they reach the broker.
+write_suites() {
+  mkdir -p ~/bin
+  PATH=~/bin:$PATH
+  printf '#!/bin/sh\nexec samsa topics --bootstrap "$KAFKA_BOOTSTRAP_SERVERS"\n' | tee ~/bin/cargo > ~/bin/make
+  chmod +x ~/bin/*
+}
+
 zsh_with_completion() { zsh -ec "autoload compinit; compinit -u; $1"; }
 
 prepare() {
@@ -168,6 +176,7 @@ prepare_brokers() {
     'samsa init --from'*) use registry_broker ;;
     'samsa init'*) ;;
     'samsa format'*) reset; write_dynamic_configs ;;
+    'samsa exec'*) reset; write_suites ;;
     'samsa explore'*) reset; write_programs "$1" ;;
     'samsa decode'*samsa-data*) any_broker ;;
     *'completion zsh'*) shell=zsh_with_completion ;;

@@ -56,6 +56,7 @@ for written in "$@"; do
   prepare "$words"
   case $words in
     'samsa start'*--background*) eval "$command"; has_background=1 ;;
+    'samsa start'*--json*) serve '"status":"ready"' "$command" ;;
     'samsa start'*) serve '^samsa is ready' "$command" ;;
     'samsa tap '*) serve '^proxying' "$command" ;;
     'samsa playground'*--output*) eval "$command" ;;

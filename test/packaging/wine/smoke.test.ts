@@ -132,3 +132,22 @@ t.test('closing stdin, as the kits do, removes the secrets', async (t) => {
   t.match(kit.output, /ca-key\.pem/)
   t.strictSame(fs.readdirSync(join(directory, 'samsa')), [])
 })
+
+t.test('samsa exec runs programs and batch files with their arguments', async (t) => {
+  const directory = temporaryDirectory(t)
+  const node = `Z:${join(process.env.SAMSA_TEST_WINE!, 'node.exe').replaceAll('/', '\\')}`
+  const script = `require('fs').writeFileSync('seen', JSON.stringify([process.env.SAMSA_BOOTSTRAP, ...process.argv.slice(2)]))
+    process.exit(3)`
+  fs.writeFileSync(join(directory, 'test.cjs'), script)
+  fs.writeFileSync(join(directory, 'runner.cmd'), `@"${node}" test.cjs %*\r\n`)
+  const words = ['a b', '', 'x&y', '--name=a', 'dir\\', 'say "hi"']
+  for (const command of [[node, 'test.cjs'], ['runner']]) {
+    const exec = new WindowsNode(t, directory, [MAIN, 'exec', '--', ...command, ...words])
+    t.equal(await exec.ended, 3, exec.output)
+    const [address, ...seen] = JSON.parse(fs.readFileSync(join(directory, 'seen'), 'utf8'))
+    t.match(address, /^127\.0\.0\.1:\d+$/)
+    t.strictSame(seen, words)
+  }
+  const expanded = new WindowsNode(t, directory, [MAIN, 'exec', '--', 'runner', '%OS%'])
+  t.equal(await expanded.ended, 126, expanded.output)
+})

@@ -38,6 +38,7 @@ export interface CommandOptions extends Omit<StartOptions, 'users'> {
   /** Port of the listener for local containers. */
   readonly dockerPort: number | undefined
   readonly background: boolean
+  readonly json: boolean
   readonly exitWithParent: boolean
   /** The project's seeds, and the paths of other seed files. */
   readonly seeds: readonly (LoadedSeed | string)[]

@@ -66,6 +66,7 @@ const SINGLE_PROCESS: readonly Option[] = [
 
 const EXCLUSIONS: readonly (readonly [option: Option, excluded: readonly Option[]])[] = [
   ['memory', ['directory']],
+  ['background', ['exitWithParent']],
   ['separateProcesses', SINGLE_PROCESS],
   ['brokers', SINGLE_NODE],
 ]

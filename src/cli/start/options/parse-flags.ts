@@ -59,6 +59,7 @@ export function parseFlags(parsed: ParsedArguments): CommandOptions {
     logLevel: parseChoice(parsed, 'log-level', LOG_LEVELS),
     dockerPort: parsePort(parsed, 'docker-port'),
     background: has('background'),
+    json: has('json'),
     exitWithParent: has('exit-with-parent'),
     profile: parseChoice(parsed, 'profile', PROFILE_NAMES),
     controlPort: parsePort(parsed, 'control-port'),

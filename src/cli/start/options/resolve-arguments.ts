@@ -29,6 +29,7 @@ import { START } from './start-command.js'
 export async function resolveStartArguments(
   parsed: ParsedArguments,
   environment: Environment,
+  adaptProject = (project: Project): Project => project,
 ): Promise<StartArguments> {
   const flags = parseFlags(parsed)
   const given = { ...flags, profile: flags.profile ?? profileIn(environment) }
@@ -41,7 +42,7 @@ export async function resolveStartArguments(
   }
   const { loadProjectWithDigests } = await import('../../../harness/project/project-file.js')
   const { digests, ...whole } = await loadProjectWithDigests(path)
-  const project = adapted(whole, given)
+  const project = adapted(adaptProject(whole), given)
   const origin = {
     directory: realPath(dirname(path)),
     file: resolve(path),
@@ -57,7 +58,7 @@ export async function resolveStartArguments(
       seeds: [...project.seeds, ...given.seeds],
     })
     warnAboutUnservedSchemas(project, args)
-    // The kits read the output up to this line.
+    // Released kits read the output up to this line.
     return {
       ...args,
       project: isTestBroker(given) ? undefined : origin,

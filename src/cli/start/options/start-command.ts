@@ -80,6 +80,7 @@ export const START_FLAGS: Options = {
   },
   'docker-port': { value: 'N', help: 'Accept local containers at host.docker.internal:N' },
   background: { help: 'Run in the background; see samsa status, logs and stop' },
+  json: { help: 'Print one line of JSON with the addresses, or with the error' },
   'exit-with-parent': { help: 'Stop when the parent process exits' },
   'log-level': {
     value: 'LEVEL',

@@ -1,0 +1,70 @@
+import { profileIn } from '../../harness/options/profiles.js'
+import { forTests, type Project } from '../../harness/project/project.js'
+import { findEnclosingProject } from '../discovery/project-discovery.js'
+import type { Environment } from '../parsing/environment.js'
+import type { ParsedArguments } from '../parsing/parser.js'
+import { UsageError } from '../parsing/usage.js'
+import type { StartArguments } from '../start/options/arguments.js'
+import { containerRegistryPort } from '../start/options/container.js'
+import { resolveStartArguments } from '../start/options/resolve-arguments.js'
+
+const DEFAULT_PROFILE = 'fast'
+
+export interface ExecArguments {
+  /** The program and its arguments. */
+  readonly command: readonly string[]
+  /** The names of further variables for the address. */
+  readonly bootstrapVariables: readonly string[]
+  readonly broker: StartArguments
+}
+
+/** @throws UsageError, or TypeError for an invalid project file */
+export async function resolveExecArguments(
+  parsed: ParsedArguments,
+  environment: Environment,
+): Promise<ExecArguments> {
+  if (parsed.args[0] === '') throw new UsageError('the command must not be empty')
+  return {
+    command: parsed.args,
+    bootstrapVariables: parsed.values('bootstrap-env').map(checkVariableName),
+    broker: await resolveStartArguments(startFlags(parsed, environment), environment, adaptProject),
+  }
+}
+
+function checkVariableName(name: string): string {
+  if (/^[\w.:-]+$/.test(name)) return name
+  throw new UsageError(`--bootstrap-env ${name}: expected one variable name, such as KAFKA_BROKERS`)
+}
+
+/** Returns the equivalent flags of `samsa start`. */
+function startFlags(
+  { has, value, ...given }: ParsedArguments,
+  environment: Environment,
+): ParsedArguments {
+  const project = has('no-project') ? undefined : (value('project') ?? findEnclosingProject())
+  const registryPort = has('container') ? containerRegistryPort(environment) : undefined
+  const defaults = new Map([
+    ['control-port', '0'],
+    ['schema-registry', `${registryPort ?? 0}`],
+  ])
+  if (!has('data-dir')) defaults.set('memory', '')
+  // These two options specify their own listeners.
+  if (!has('config') && !has('container')) defaults.set('port', '0')
+  if (project !== undefined) defaults.set('project', project)
+  else if (!has('profile')) defaults.set('profile', profileIn(environment) ?? DEFAULT_PROFILE)
+  return {
+    ...given,
+    args: [],
+    has: (name) => has(name) || defaults.has(name),
+    value: (name) => value(name) ?? defaults.get(name),
+  }
+}
+
+/** Leaves the ports and the data directory to the flags. */
+function adaptProject(project: Project): Project {
+  const { port, ...options } = forTests(project).options
+  return {
+    ...project,
+    options: { ...options, profile: project.options.profile ?? DEFAULT_PROFILE },
+  }
+}

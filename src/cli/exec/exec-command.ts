@@ -1,0 +1,93 @@
+import { OptionReader } from '../parsing/options.js'
+import {
+  type CommandDefinition,
+  type CommandSyntax,
+  createRootCommand,
+  HELP_OPTION,
+  type Options,
+  type ParseResult,
+  parseCommand,
+} from '../parsing/parser.js'
+import { UsageError } from '../parsing/usage.js'
+import { START_FLAGS } from '../start/options/start-command.js'
+
+/** The flags of `samsa start` that cannot apply, with the reason. */
+const HINTS: Readonly<Record<string, string>> = {
+  '--background': 'the broker runs only as long as the command',
+  '--json': 'the command gets the addresses in its environment',
+  '--processes': 'the control API needs all brokers in one process',
+  '--console-port': 'use --control-port, which also serves the console',
+  '--version': 'run samsa --version',
+}
+
+/** The help of the flags whose defaults or effects differ from those of `samsa start`. */
+const HELP: Readonly<Record<string, string>> = {
+  project:
+    'Read options and seeds from this project file, but not its ports or data (default: the nearest samsa.config.yaml)',
+  port: 'Listen for clients on this port (default: a free port)',
+  brokers: 'Run a cluster of N brokers',
+  'data-dir': 'Store data here, formatting it if new (default: in memory)',
+  'schema-registry':
+    'Serve the schema registry on this port, or on 8081 without a value (default: a free port)',
+  'control-port': 'Serve the control API and the console on this port (default: a free port)',
+  'exit-with-parent': 'Terminate the command when the parent process exits',
+  'log-level': 'Set the log level of the broker (default: warn)',
+  profile:
+    "Select a settings profile (default: SAMSA_PROFILE, the project file's profile, or fast)",
+}
+
+const FLAGS: Options = {
+  'bootstrap-env': {
+    value: 'NAME',
+    multiple: true,
+    help: "Also set this environment variable to the broker's address",
+  },
+  ...Object.fromEntries(
+    Object.entries(START_FLAGS)
+      .filter(([name]) => !(`--${name}` in HINTS))
+      .map(([name, flag]) => [name, { ...flag, help: HELP[name] ?? flag.help }]),
+  ),
+}
+
+export const EXEC: CommandDefinition = {
+  name: 'exec',
+  forms: [
+    {
+      words: 'exec',
+      args: ['COMMAND...'],
+      usage: '[options] -- COMMAND...',
+      help: "Start a test broker, run a command with the broker's address in its environment, and stop the broker. Exits with the command's exit code.",
+      options: FLAGS,
+      hints: HINTS,
+      examples: [
+        [
+          'samsa exec -- cargo test',
+          'The tests read KAFKA_BOOTSTRAP_SERVERS, SCHEMA_REGISTRY_URL or SAMSA_CONTROL_URL',
+        ],
+        ['samsa exec --bootstrap-env KAFKA_BROKERS -- npm test', 'The tests read another variable'],
+        ['samsa exec --port 9092 -- make test', 'The tests have a fixed address'],
+      ],
+    },
+  ],
+  common: HELP_OPTION,
+}
+
+/** Parses the arguments that follow `exec`. @throws UsageError */
+export function parseExec(args: readonly string[]): ParseResult<CommandSyntax> {
+  try {
+    return parseCommand(createRootCommand(), EXEC, withSeparator(args))
+  } catch (error) {
+    throw error instanceof UsageError ? error.forCommand('exec') : error
+  }
+}
+
+/** Inserts a missing `--`, which PowerShell can remove, so that the command keeps its own options. */
+function withSeparator(args: readonly string[]): readonly string[] {
+  const reader = new OptionReader([{ options: { ...FLAGS, ...HELP_OPTION } }])
+  for (const [index, arg] of args.entries()) {
+    if (arg === '--') break
+    const tokens = [...reader.read(args.slice(0, index + 1))]
+    if (tokens.at(-1)?.kind === 'operand') return args.toSpliced(index, 0, '--')
+  }
+  return args
+}

@@ -1,0 +1,97 @@
+import { withTemporaryDirectory } from '../../env/disk/temporary-directory.js'
+import {
+  type ExitStatus,
+  exitWithStatus,
+  runInForeground,
+  SpawnError,
+} from '../../env/process/foreground-command.js'
+import { parentEnded } from '../../env/process/processes.js'
+import { systemClock } from '../../env/time/clock.js'
+import type { StartResult } from '../discovery/started.js'
+import type { ParsedArguments } from '../parsing/parser.js'
+import { UsageError } from '../parsing/usage.js'
+import { OwnRecord } from '../start/own-record.js'
+import { completeArguments, startAndPublish } from '../start/start.js'
+import { createLogger } from '../terminal/log.js'
+import {
+  ignoreClosedOutput,
+  isStderrTerminal,
+  printError,
+  printStderr,
+  printWarning,
+} from '../terminal/terminal.js'
+import { watchClients } from './client-watch.js'
+import { commandEnvironment } from './command-environment.js'
+import { type ExecArguments, resolveExecArguments } from './exec-arguments.js'
+
+/**
+ * Runs a command beside a broker, and exits as the command did. The broker is in this process, so that it
+ * cannot outlive it.
+ *
+ * @param onStarted called when the broker is ready
+ * @throws Error with a user-facing message if the broker cannot start
+ */
+export async function exec(parsed: ParsedArguments, onStarted: () => void): Promise<number> {
+  // This also opens the streams. Opening a pipe later would make it non-blocking for the command.
+  ignoreClosedOutput()
+  try {
+    const args = await resolveExecArguments(parsed, process.env)
+    return exitWithStatus(await runWithBroker(args, onStarted))
+  } catch (error) {
+    if (error instanceof UsageError) throw error.forCommand('exec')
+    if (!(error instanceof SpawnError)) throw error
+    printError(error.message)
+    return error.exitCode
+  }
+}
+
+async function runWithBroker(args: ExecArguments, onStarted: () => void): Promise<ExitStatus> {
+  const orphaned = args.broker.exitWithParent ? parentEnded(systemClock) : undefined
+  // Commands such as `samsa down` must not take this broker for the project's.
+  const broker = await completeArguments({ ...args.broker, project: undefined })
+  const logger = createLogger(broker.logLevel ?? 'warn', 'labelled')
+  const record = new OwnRecord(process.env)
+  // A broker logs its own failure, and the test can restart it.
+  const started = await startAndPublish(broker, record, logger, () => {})
+  try {
+    onStarted()
+    return await runTest(args, started, orphaned)
+  } finally {
+    await started.close()
+    record.remove()
+  }
+}
+
+/** @throws SpawnError, or TestWarningsError with `--fail-on-warnings` */
+async function runTest(
+  args: ExecArguments,
+  started: StartResult,
+  stopRequested: Promise<void> | undefined,
+): Promise<ExitStatus> {
+  const brokers = started.testBrokers!
+  const hasClients = watchClients(brokers)
+  const scope = await brokers.beginTest({ reset: 'none' })
+  // The URL contains a token, which does not belong in the log of a CI job.
+  if (isStderrTerminal() && started.consoleUrl !== undefined) {
+    printStderr(
+      `samsa is ready at ${brokers.bootstrapServers}, its console at ${started.consoleUrl}`,
+    )
+  }
+  const status = await withTemporaryDirectory('samsa-exec-', (directory) =>
+    runInForeground(args.command, {
+      environment: commandEnvironment(args, started, directory),
+      clock: systemClock,
+      stopRequested,
+    }),
+  )
+  const wasUsed = hasClients()
+  // An interrupted command gets a report too, because it explains a test that hangs.
+  if (status !== 0) printStderr(`samsa report\n${await brokers.report()}`)
+  if (!wasUsed) {
+    printWarning(
+      `no Kafka client connected to ${brokers.bootstrapServers}. The command got this address in KAFKA_BOOTSTRAP_SERVERS. If it reads another variable, pass --bootstrap-env NAME; if its address is fixed, pass --port N`,
+    )
+  }
+  if (status === 0 && args.broker.failOnWarnings) await scope.end()
+  return status
+}

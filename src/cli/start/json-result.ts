@@ -1,0 +1,31 @@
+// The one line that `samsa start --json` prints. Released kits read its fields.
+import { resolve } from 'node:path'
+import type { Started, StartResult } from '../discovery/started.js'
+import { escapeJson } from '../terminal/terminal.js'
+import { readKcatSettings } from './security/kcat-settings.js'
+
+/** Defined by the build. */
+declare const SAMSA_VERSION: string
+
+const resultLine = (status: 'ready' | 'error', fields: object): string =>
+  escapeJson(JSON.stringify({ status, version: SAMSA_VERSION, ...fields }))
+
+export function readyLine(
+  started: Started & Pick<StartResult, 'testBrokers'>,
+  pid: number,
+): string {
+  const { logins = [], directories = [] } = started
+  return resultLine('ready', {
+    pid,
+    bootstrapServers: started.testBrokers?.bootstrapServers ?? started.addresses,
+    controlUrl: started.controlUrl ?? null,
+    consoleUrl: started.consoleUrl ?? null,
+    schemaRegistryUrl: started.schemaRegistryUrl ?? null,
+    directories: directories.map((each) => resolve(each)),
+    caFile: readKcatSettings(logins[0]).get('ssl.ca.location') ?? null,
+    logins: logins.map(({ user, properties, kcat }) => ({ user, properties, kcat })),
+  })
+}
+
+export const errorLine = (error: unknown): string =>
+  resultLine('error', { message: error instanceof Error ? error.message : String(error) })

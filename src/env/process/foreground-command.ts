@@ -1,0 +1,137 @@
+import { type ChildProcess, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { constants } from 'node:os'
+import { basename, delimiter, extname, resolve } from 'node:path'
+import { namedPathType } from '../disk/host-files.js'
+import type { Clock } from '../time/clock.js'
+import { type ProcessTreeOptions, shellLine, startWindowsWatchdog } from './process-tree.js'
+import { SignalRelay } from './signal-relay.js'
+
+const IS_WINDOWS = process.platform === 'win32'
+const WINDOWS_EXTENSIONS = ['.com', '.exe', '.bat', '.cmd']
+/** The signals that end a process without a core dump, and that Node leaves at their default. */
+const RAISED_SIGNALS: readonly NodeJS.Signals[] = ['SIGHUP', 'SIGINT', 'SIGKILL', 'SIGTERM']
+
+/**
+ * Kills a process and its descendants if the input ends without a line. Their process group can include the
+ * caller's shell, so it must not be killed as a whole. A stopped process cannot start further ones.
+ */
+const WATCHDOG_SCRIPT = `kill_tree() {
+  kill -s STOP "$1" || return
+  for child in $(cat /proc/"$1"/task/*/children || pgrep -P "$1"); do kill_tree "$child"; done
+  kill -s KILL "$1"
+}
+read -r _ || kill_tree "$1"`
+
+/** An exit code, or the signal that ended a process. */
+export type ExitStatus = number | NodeJS.Signals
+
+export interface ForegroundOptions {
+  readonly environment: ProcessTreeOptions['environment']
+  readonly clock: Clock
+  /** Sends SIGTERM to the command when it resolves. */
+  readonly stopRequested: Promise<void> | undefined
+}
+
+/** A command cannot be started. */
+export class SpawnError extends Error {
+  /** As in a shell: 127 if the program does not exist, and otherwise 126. */
+  readonly exitCode: number
+
+  constructor(program: string, cause: NodeJS.ErrnoException) {
+    const reasons: Record<string, string> = {
+      ENOENT: 'command not found',
+      EACCES: 'permission denied',
+    }
+    super(`cannot run ${program}: ${reasons[cause.code ?? ''] ?? cause.message}`, { cause })
+    this.exitCode = cause.code === 'ENOENT' ? 127 : 126
+  }
+}
+
+/**
+ * Runs a program with this process's input, output, terminal and signals. It is killed if this process dies.
+ * @throws SpawnError
+ */
+export async function runInForeground(
+  [program = '', ...args]: readonly string[],
+  { environment, clock, stopRequested }: ForegroundOptions,
+): Promise<ExitStatus> {
+  const relay = new SignalRelay(clock)
+  let releaseWatchdog: (() => Promise<unknown>) | undefined
+  try {
+    const startedMs = clock.now()
+    const child = spawnProgram(program, args, mergeEnvironment(environment))
+    await once(child, 'spawn')
+    // A signal can be denied, as for sudo. The command then still runs.
+    child.on('error', () => {})
+    relay.target = child
+    releaseWatchdog = startWatchdog(child.pid!, startedMs)
+    void stopRequested?.then(() => child.kill())
+    return await new Promise((resolve) =>
+      child.on('exit', (code, signal) => resolve(code ?? signal!)),
+    )
+  } catch (error) {
+    throw new SpawnError(program, error as Error)
+  } finally {
+    await Promise.all([relay.close(), releaseWatchdog?.()])
+  }
+}
+
+/** Ends this process as a child has ended. A shell continues its loop unless the signal itself is the cause. */
+export function exitWithStatus(status: ExitStatus): never {
+  if (typeof status === 'number') process.exit(status)
+  if (!IS_WINDOWS && RAISED_SIGNALS.includes(status)) {
+    process.removeAllListeners(status)
+    process.kill(process.pid, status)
+  }
+  process.exit(128 + constants.signals[status])
+}
+
+function mergeEnvironment(added: ForegroundOptions['environment']): NodeJS.ProcessEnv {
+  const normalize = (name: string): string => (IS_WINDOWS ? name.toUpperCase() : name)
+  const replaced = new Set(Object.keys(added).map(normalize))
+  const inherited = Object.entries(process.env).filter(([name]) => !replaced.has(normalize(name)))
+  return { ...Object.fromEntries(inherited), ...added }
+}
+
+function spawnProgram(
+  program: string,
+  args: readonly string[],
+  env: NodeJS.ProcessEnv,
+): ChildProcess {
+  const batchFile = IS_WINDOWS ? findBatchFile(program) : undefined
+  if (batchFile === undefined) return spawn(program, args, { env, stdio: 'inherit' })
+  const line = shellLine([batchFile, ...args])
+  const isExpanded = (name: string): boolean => line.toUpperCase().includes(`%${name}%`)
+  if (/[\r\n]/.test(line) || Object.keys(env).some((name) => isExpanded(name.toUpperCase()))) {
+    throw new Error('an argument of a batch file cannot contain a line break or a %VARIABLE%')
+  }
+  return spawn(line, { env, stdio: 'inherit', shell: true })
+}
+
+/** Returns a program's path if it is a batch file, such as npm, which only the shell can start. */
+function findBatchFile(program: string): string | undefined {
+  const searched = basename(program) === program ? (process.env.PATH ?? '').split(delimiter) : []
+  const hasExtension = WINDOWS_EXTENSIONS.includes(extname(program).toLowerCase())
+  const names = hasExtension ? [program] : WINDOWS_EXTENSIONS.map((each) => program + each)
+  const found = ['.', ...searched]
+    .flatMap((directory) => names.map((name) => resolve(directory.replaceAll('"', ''), name)))
+    .find((path) => namedPathType(path) === 'file')
+  return found !== undefined && /\.(bat|cmd)$/i.test(found) ? found : undefined
+}
+
+/** Returns a function that stops the watchdog, and leaves the command's daemons, such as Gradle's, running. */
+function startWatchdog(pid: number, startedMs: number): () => Promise<unknown> {
+  const watchdog = IS_WINDOWS
+    ? startWindowsWatchdog(pid, startedMs)
+    : spawn('/bin/sh', ['-c', WATCHDOG_SCRIPT, 'sh', `${pid}`], {
+        detached: true,
+        stdio: ['pipe', 'ignore', 'ignore'],
+      })
+  const ended = new Promise((resolve) => watchdog.on('exit', resolve).on('error', resolve))
+  const input = watchdog.stdin!.on('error', () => {})
+  return () => {
+    input.end('released\n')
+    return ended
+  }
+}

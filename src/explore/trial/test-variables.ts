@@ -1,0 +1,19 @@
+/** The brokers and resources of one run of a user's command. */
+export interface TestRun {
+  readonly bootstrapServers: string
+  readonly controlUrl: string | undefined
+  readonly schemaRegistryUrl: string | undefined
+  readonly directory: string
+  readonly suggestedTimeoutMs: number
+}
+
+/** Returns the variables that `samsa explore` and `samsa exec` set. Undefined removes an inherited value. */
+export const testVariables = (run: TestRun): Record<string, string | undefined> => ({
+  KAFKA_BOOTSTRAP_SERVERS: run.bootstrapServers,
+  SPRING_KAFKA_BOOTSTRAP_SERVERS: run.bootstrapServers,
+  SAMSA_BOOTSTRAP: run.bootstrapServers,
+  SAMSA_CONTROL_URL: run.controlUrl,
+  SAMSA_EXPLORE_TIMEOUT_MS: `${run.suggestedTimeoutMs}`,
+  SAMSA_RUN_DIR: run.directory,
+  SCHEMA_REGISTRY_URL: run.schemaRegistryUrl,
+})
