@@ -41,7 +41,8 @@ runs:
       shell: bash
       run: |
         cd "$GITHUB_ACTION_PATH"
-        npm ci --include=dev --no-audit --no-fund
+        node scripts/install-build-packages.mjs
+        node scripts/build.mjs
         npm pack --silent --pack-destination "$RUNNER_TEMP"
         npm install --silent --no-audit --no-fund --prefix "$RUNNER_TEMP/samsa" "$RUNNER_TEMP"/samsa-*.tgz
 
@@ -57,27 +58,25 @@ runs:
       run: |
         samsa="$RUNNER_TEMP/samsa/node_modules/.bin/samsa"
         log="$RUNNER_TEMP/samsa.log"
-        # The log can contain the console token.
+        # The result contains the console token. Only the owner can read a file from mktemp.
+        result=$(mktemp "$RUNNER_TEMP/samsa-start.XXXXXX")
         rm -f "$log"
         (umask 077 && : > "$log")
         if [[ -z $PROFILE$PROJECT${SAMSA_PROFILE-} ]]; then PROFILE="test"; fi
         # $ARGUMENTS is unquoted so that it splits into words.
         # shellcheck disable=SC2086
-        nohup "$samsa" start --memory --port "$PORT" --control-port "$CONTROL_PORT" \
+        nohup "$samsa" start --json --memory --port "$PORT" --control-port "$CONTROL_PORT" \
           ${PROJECT:+--project "$PROJECT"} ${PROFILE:+--profile "$PROFILE"} ${SEED:+--seed "$SEED"} \
-          $ARGUMENTS > "$log" 2>&1 &
+          $ARGUMENTS > "$result" 2> "$log" &
         echo "SAMSA_PID=$!" >> "$GITHUB_ENV"
-        until grep -q '^its control API is at ' "$log"; do
-          kill -0 $! 2> /dev/null || { cat "$log"; exit 1; }
-          sleep 0.1
-        done
-        control=$(sed -n 's/^its control API is at //p' "$log")
-        echo "SAMSA_CONTROL_URL=$control" >> "$GITHUB_ENV"
-        echo "control-url=$control" >> "$GITHUB_OUTPUT"
-        echo "schema-registry-url=$(sed -n 's/^its schema registry is at //p' "$log")" >> "$GITHUB_OUTPUT"
-        if [[ $ARGUMENTS =~ --control-token(=|[[:space:]]+)([^[:space:]]+) ]]; then
-          export SAMSA_CONTROL_TOKEN=${BASH_REMATCH[2]}
-        fi
-        servers=$("$samsa" health --control "$control" --json |
-          node -p 'JSON.parse(require("node:fs").readFileSync(0, "utf8")).bootstrapServers')
-        echo "bootstrap-servers=$servers" >> "$GITHUB_OUTPUT"
+        while [[ ! -s $result ]] && kill -0 $! 2> /dev/null; do sleep 0.1; done
+        node - "$result" << 'END' || { cat "$log"; exit 1; }
+        const { appendFileSync, readFileSync } = require('node:fs')
+        const result = JSON.parse(readFileSync(process.argv[2], 'utf8') || '{}')
+        if (result.status !== 'ready') process.exit(1)
+        const { GITHUB_ENV, GITHUB_OUTPUT } = process.env
+        appendFileSync(GITHUB_ENV, `SAMSA_CONTROL_URL=${result.controlUrl}\n`)
+        appendFileSync(GITHUB_OUTPUT, `control-url=${result.controlUrl}\n`)
+        appendFileSync(GITHUB_OUTPUT, `schema-registry-url=${result.schemaRegistryUrl ?? ''}\n`)
+        appendFileSync(GITHUB_OUTPUT, `bootstrap-servers=${result.bootstrapServers}\n`)
+        END

@@ -51,8 +51,8 @@ class KitError extends Error {
 }
 
 function spawn(command, args, options) {
-  // On Windows, npm and mvn are batch files. Their arguments here never need quoting.
-  const shell = isWindows && ['npm', 'mvn'].includes(command)
+  // On Windows, mvn is a batch file. Its arguments here never need quoting.
+  const shell = isWindows && command === 'mvn'
   return spawnSync(command, args, { encoding: 'utf8', shell, ...options })
 }
 
@@ -64,7 +64,7 @@ function run(command, args, cwd, advice = 'see its output above') {
 }
 
 function runBuildScript(...args) {
-  if (!existsSync(join(root, 'node_modules'))) run('npm', ['ci', '--ignore-scripts'], root)
+  run(process.execPath, ['scripts/install-build-packages.mjs'], root)
   console.log(`Building samsa ${version} for ${platform}`)
   run(process.execPath, args, root)
 }

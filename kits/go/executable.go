@@ -6,8 +6,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
-	"strings"
-	"sync"
 )
 
 // kitVersion is set when the kit is copied to a project.
@@ -15,9 +13,6 @@ const kitVersion = "0.0.0"
 
 const installAdvice = `To install it, run "npm run kit -- go" in a checkout of samsa, or copy a built executable to the PATH. ` +
 	`Without a checkout, run: npm exec --yes --allow-git=root --package git+URL_OF_SAMSA -- go test ./...`
-
-// compatible holds the paths of the executables that have passed checkVersion.
-var compatible sync.Map
 
 // executable returns the samsa command on the PATH, or else the one in the directory of go install.
 func executable() (string, error) {
@@ -37,18 +32,11 @@ func executable() (string, error) {
 }
 
 // checkVersion rejects an executable of an older minor release. A newer one supports every call of this kit.
-func checkVersion(path string) error {
-	if _, isChecked := compatible.Load(path); isChecked {
-		return nil
-	}
-	// If the executable cannot run, its start reports the cause.
-	output, _ := exec.Command(path, "--version").Output()
-	found := strings.TrimSpace(string(output))
+func checkVersion(path, found string) error {
 	if release := minorRelease(found); release != nil && slices.Compare(release, minorRelease(kitVersion)) < 0 {
 		return fmt.Errorf("the kit has version %s, but %s has the older version %s. Replace it with a current executable. %s",
 			kitVersion, path, found, installAdvice)
 	}
-	compatible.Store(path, true)
 	return nil
 }
 

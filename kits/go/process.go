@@ -3,30 +3,26 @@ package samsa
 import (
 	"bufio"
 	"cmp"
+	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"os/exec"
-	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
-	"testing"
 	"time"
 )
 
 const stopTimeout = 10 * time.Second
 
-var (
-	controlURL  = regexp.MustCompile(`control API is at (\S+)`)
-	registryURL = regexp.MustCompile(`schema registry is at (\S+)`)
-	// Matches the path of the client properties file, which is next to the CA certificate.
-	login = regexp.MustCompile(`logs? in with (.*)`)
-	// Matches the last line of a broker that has a project file.
-	projectLine = regexp.MustCompile(`^its project file is `)
-)
+// startResult is the line that samsa start --json prints.
+type startResult struct {
+	Status, Version, Message                                string
+	BootstrapServers, ControlURL, SchemaRegistryURL, CAFile string
+}
 
 // process is a running samsa command. It exits when its input is closed, also if the test binary is killed.
 type process struct {
@@ -36,17 +32,20 @@ type process struct {
 	broker Broker
 }
 
-// launchers has a function for each list of options, which starts its process once.
-var launchers sync.Map
+// onceByOptions starts one value for each list of options.
+type onceByOptions[T any] struct{ starters sync.Map }
 
-func sharedProcess(options []string) (*process, error) {
+func (o *onceByOptions[T]) get(options []string, start func([]string) (T, error)) (T, error) {
 	key := strings.Join(append([]string{controlToken(options)}, options...), "\x00")
-	launcher, _ := launchers.LoadOrStore(key, sync.OnceValues(func() (*process, error) { return launch(options) }))
-	return launcher.(func() (*process, error))()
+	starter, _ := o.starters.LoadOrStore(key, sync.OnceValues(func() (T, error) { return start(options) }))
+	return starter.(func() (T, error))()
 }
 
+// hosts has the processes that run the isolated brokers.
+var hosts onceByOptions[*process]
+
 func launch(options []string) (*process, error) {
-	defaults := []string{"start", "--memory", "--port", "0", "--control-port", "0"}
+	defaults := []string{"start", "--json", "--memory", "--port", "0", "--control-port", "0"}
 	hasProject := hasOption(options, "--project") && !hasOption(options, "--no-project")
 	if !hasProject {
 		defaults = append(defaults, "--profile", cmp.Or(os.Getenv("SAMSA_PROFILE"), "test"))
@@ -69,36 +68,58 @@ func launch(options []string) (*process, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &process{command, input, Broker{ControlToken: controlToken(options), Timeout: 10 * time.Second, Settle: 50 * time.Millisecond}}
-	// This runs while the broker starts.
-	if err := checkVersion(path); err != nil {
+	p := &process{command: command, input: input}
+	ready, err := p.awaitReady(output)
+	if err != nil {
 		p.stop()
 		return nil, err
 	}
-	lastLine := controlURL
-	if hasProject {
-		lastLine = projectLine
-	} else if hasOption(options, "--tls") {
-		lastLine = login
-	}
-	message := readUntil(output, lastLine)
-	if message == "" {
-		p.stop()
-		return nil, errors.New("samsa exited during startup; see stderr for the cause")
-	}
-	p.broker.SchemaRegistryURL = find(message, registryURL)
-	p.broker.ControlURL = find(message, controlURL)
-	if properties := find(message, login); properties != "" {
-		caFile := filepath.Join(filepath.Dir(properties), "ca.pem")
-		if _, err := os.Stat(caFile); err == nil {
-			p.broker.CAFile = caFile
-		}
+	p.broker = Broker{
+		BootstrapServers:  ready.BootstrapServers,
+		ControlURL:        ready.ControlURL,
+		ControlToken:      controlToken(options),
+		SchemaRegistryURL: ready.SchemaRegistryURL,
+		CAFile:            ready.CAFile,
+		Timeout:           10 * time.Second,
+		Settle:            50 * time.Millisecond,
 	}
 	return p, nil
 }
 
+func (p *process) awaitReady(output io.Reader) (*startResult, error) {
+	lines := bufio.NewReader(output)
+	var result startResult
+	for result.Status == "" {
+		line, err := lines.ReadBytes('\n')
+		if err != nil {
+			return nil, p.explainExit()
+		}
+		// A wrapper script can print other lines first.
+		_ = json.Unmarshal(line, &result)
+	}
+	if err := checkVersion(p.command.Path, result.Version); err != nil {
+		return nil, err
+	}
+	if result.Status != "ready" {
+		return nil, errors.New(result.Message)
+	}
+	return &result, nil
+}
+
+// explainExit explains an exit without a result: the executable predates --json, cannot run, or has crashed.
+func (p *process) explainExit() error {
+	path := p.command.Path
+	output, _ := exec.Command(path, "--version").CombinedOutput()
+	version := strings.TrimSpace(string(output))
+	if err := checkVersion(path, version); err != nil {
+		return err
+	}
+	_ = p.command.Wait()
+	return fmt.Errorf("%s exited during startup (%v). With --version, it prints: %s", path, p.command.ProcessState, version)
+}
+
 // handle binds the process's first broker to a test.
-func (p *process) handle(t testing.TB) *Broker {
+func (p *process) handle(t reporter) *Broker {
 	broker := p.broker
 	broker.t, broker.reported = t, new(atomic.Bool)
 	return &broker
@@ -129,24 +150,4 @@ func controlToken(options []string) string {
 
 func hasOption(options []string, name string) bool {
 	return slices.ContainsFunc(options, func(option string) bool { return strings.HasPrefix(option+"=", name+"=") })
-}
-
-// readUntil returns the output up to a matching line, or an empty string if it ends without one.
-func readUntil(output io.Reader, lastLine *regexp.Regexp) string {
-	text := ""
-	for lines := bufio.NewScanner(output); lines.Scan(); {
-		text += lines.Text() + "\n"
-		if lastLine.MatchString(lines.Text()) {
-			return text
-		}
-	}
-	return ""
-}
-
-// find returns the pattern's first group, or an empty string if there is no match.
-func find(text string, pattern *regexp.Regexp) string {
-	if match := pattern.FindStringSubmatch(text); match != nil {
-		return match[1]
-	}
-	return ""
 }

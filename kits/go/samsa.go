@@ -29,7 +29,7 @@ const (
 	ResetNone ResetMode = "none"
 )
 
-// Broker is a running broker, which stops with its test.
+// Broker is a running broker, which stops with its test unless it comes from Shared.
 type Broker struct {
 	// BootstrapServers is the host:port that clients connect to.
 	BootstrapServers string
@@ -53,7 +53,7 @@ type Broker struct {
 	// Settle is the time for which the application must stay idle in WaitForIdle (default: 50 ms).
 	Settle time.Duration
 
-	t      testing.TB
+	t      reporter
 	parent *Broker
 	// reported is set once this test or one of its subtests has logged a report.
 	reported *atomic.Bool
@@ -69,9 +69,6 @@ func Start(t testing.TB, options ...string) *Broker {
 	}
 	t.Cleanup(process.stop)
 	broker := process.handle(t)
-	var health struct{ BootstrapServers string }
-	broker.Call("GET", "/health", nil, &health)
-	broker.BootstrapServers = health.BootstrapServers
 	// The broker stops with this test, so the test's scope does not need to be ended.
 	broker.Call("POST", "/tests", Spec{"reset": ResetNone}, nil)
 	t.Cleanup(func() { t.Helper(); broker.reportFailure() })
@@ -82,7 +79,7 @@ func Start(t testing.TB, options ...string) *Broker {
 // exits with the test binary. Each has its own port, data, faults and clock, so tests can run in parallel.
 func Isolated(t testing.TB, options ...string) *Broker {
 	t.Helper()
-	process, err := sharedProcess(options)
+	process, err := hosts.get(options, launch)
 	if err != nil {
 		t.Fatalf("cannot start samsa: %v", err)
 	}
@@ -107,7 +104,7 @@ func Isolated(t testing.TB, options ...string) *Broker {
 	return broker
 }
 
-// For resets the broker to its seed and returns a handle for a subtest. The subtest's seeds, faults and
+// For resets the broker to its seed and returns a handle for a test or subtest. Its seeds, faults and
 // changes to the clock end with it. It fails if the reset would delete the data of a parallel subtest.
 func (b *Broker) For(t testing.TB) *Broker {
 	t.Helper()

@@ -14,9 +14,7 @@ class ExecutableHook(BuildHookInterface):  # type: ignore[type-arg]  # The param
     def initialize(self, version: str, build_data: dict[str, Any]) -> None:
         checkout = Path(self.root).parents[1]
         node = _require("node")
-        if not (checkout / "node_modules").exists():
-            install = [_require("npm"), "ci", "--include=dev", "--ignore-scripts", "--no-audit", "--no-fund"]
-            subprocess.run(install, cwd=checkout, check=True)
+        subprocess.run([node, "scripts/install-build-packages.mjs"], cwd=checkout, check=True)
         with TemporaryDirectory() as directory:
             manifest = Path(directory, "contents.json")
             subprocess.run([node, "scripts/release/wheel-contents.mjs", manifest], cwd=checkout, check=True)

@@ -5,7 +5,6 @@ from __future__ import annotations
 import copy
 import hashlib
 import os
-import re
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from pathlib import Path
@@ -24,12 +23,6 @@ from ._records import RecordOperations
 from ._seeds import SeedOperations
 
 __tracebackhide__ = True
-
-# Lines of the startup message, in order.
-REGISTRY_LINE = re.compile(r"schema registry is at (\S+)")
-CONTROL_LINE = re.compile(r"control API is at (\S+)")
-LOGIN_LINE = re.compile(r"logs? in with (.*)")
-PROJECT_LINE = re.compile(r"^its project file is ")
 
 
 class Samsa(SeedOperations, RecordOperations, FaultOperations):
@@ -108,16 +101,16 @@ class Samsa(SeedOperations, RecordOperations, FaultOperations):
         self.control_token = _token_in(options) or control_token or os.environ.get(TOKEN_VARIABLE) or None
         self._process = BrokerProcess(arguments, self.control_token)
         try:
-            output = self._process.read_until(PROJECT_LINE if has_project else LOGIN_LINE if tls else CONTROL_LINE)
-            #: None without a schema registry.
-            self.schema_registry_url: Optional[str] = next(iter(REGISTRY_LINE.findall(output)), None)
-            self.control_url = CONTROL_LINE.findall(output)[0]
-            #: Path of the CA certificate that clients must trust; None without TLS.
-            self.ca_file: Optional[str] = None
-            for properties in LOGIN_LINE.findall(output):
-                self._add_login(Path(properties).absolute())
+            ready = self._process.wait_until_ready()
             #: The ``host:port`` that clients connect to.
-            self.bootstrap_servers: str = self.call("GET", "/health")["bootstrapServers"]
+            self.bootstrap_servers: str = ready["bootstrapServers"]
+            #: None without a schema registry.
+            self.schema_registry_url: Optional[str] = ready["schemaRegistryUrl"]
+            self.control_url = ready["controlUrl"]
+            #: Path of the CA certificate that clients must trust; None without TLS.
+            self.ca_file: Optional[str] = ready["caFile"]
+            for login in ready["logins"]:
+                self._add_login(Path(login["kcat"]))
             if seed is not None:
                 for each in seed if isinstance(seed, Sequence) and not isinstance(seed, str) else [seed]:
                     self.seed(each)
@@ -125,12 +118,9 @@ class Samsa(SeedOperations, RecordOperations, FaultOperations):
             self.close()
             raise
 
-    def _add_login(self, properties: Path) -> None:
-        """Reads one user's librdkafka settings, which the broker writes beside the properties file."""
-        path = properties.with_name(properties.stem.replace("client", "kcat", 1) + ".conf")
+    def _add_login(self, path: Path) -> None:
+        """Reads one user's librdkafka settings."""
         settings = dict(line.split("=", 1) for line in path.read_text("utf-8").split("\n") if "=" in line)
-        if "ssl.ca.location" in settings:
-            self.ca_file = str(properties.with_name("ca.pem"))
         if "sasl.username" in settings and "sasl.password" in settings:
             self._users.setdefault(settings["sasl.username"], settings["sasl.password"])
 

@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
+import json
 import os
 import re
 import shutil
 import subprocess
 import sysconfig
 from collections.abc import Sequence
-from functools import cache
 from importlib import metadata
-from typing import IO, cast
+from typing import IO, Any, cast
 
 from ._control import TOKEN_VARIABLE
 from ._errors import SamsaError
@@ -25,29 +25,36 @@ class BrokerProcess:
     """A running ``samsa start``."""
 
     def __init__(self, arguments: Sequence[str], control_token: str | None):
-        executable = find_executable()
+        self._executable = find_executable()
         # The environment keeps the token out of the process list.
         environment = {**os.environ, TOKEN_VARIABLE: control_token or "", "SAMSA_STOP_ON_EOF": "1"}
-        self._child = subprocess.Popen(
-            [executable, "start", *arguments], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, env=environment
-        )
+        command = [self._executable, "start", "--json", *arguments]
+        self._child = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, env=environment)
         self.pid = self._child.pid
-        self._input = cast(IO[str], self._child.stdin)
-        self._output = cast(IO[str], self._child.stdout)
-        try:
-            # This runs while the broker starts.
-            _check_version(executable)
-        except BaseException:
-            self.stop()
-            raise
+        self._input = cast(IO[bytes], self._child.stdin)
+        self._output = cast(IO[bytes], self._child.stdout)
 
-    def read_until(self, last_line: re.Pattern[str]) -> str:
-        output = ""
-        for line in self._output:
-            output += line
-            if last_line.search(line):
-                return output
-        raise SamsaError(f"samsa exited with code {self._child.wait()} during startup; see stderr for the cause")
+    def wait_until_ready(self) -> dict[str, Any]:
+        """Returns the fields of the line that ``samsa start --json`` prints."""
+        # A wrapper script can print other lines first.
+        line = next((each for each in self._output if each.startswith(b"{")), None)
+        if line is None:
+            raise self._explain_exit()
+        result: dict[str, Any] = json.loads(line)
+        _check_version(self._executable, result["version"])
+        if result["status"] != "ready":
+            raise SamsaError(f"samsa exited with code {self._child.wait()} during startup: {result['message']}")
+        return result
+
+    def _explain_exit(self) -> SamsaError:
+        """Explains an exit without a result: the executable predates ``--json``, cannot run, or has crashed."""
+        query = subprocess.run([self._executable, "--version"], capture_output=True, text=True)
+        version = (query.stdout or query.stderr).strip()
+        _check_version(self._executable, version)
+        return SamsaError(
+            f"{self._executable} exited with code {self._child.wait()} during startup. "
+            f"With --version, it prints: {version}"
+        )
 
     def is_running(self) -> bool:
         return self._child.poll() is None
@@ -73,15 +80,13 @@ def find_executable() -> str:
     return command
 
 
-@cache
-def _check_version(executable: str) -> None:
+def _check_version(executable: str, found: str) -> None:
     """Rejects an executable of an older minor release. A newer one supports every call of this kit."""
     try:
         kit = metadata.version("samsa-kafka")
     except metadata.PackageNotFoundError:
         # The kit runs from its sources.
         return
-    found = subprocess.run([executable, "--version"], capture_output=True, text=True).stdout.strip()
     release = _minor_release(found)
     if release and release < _minor_release(kit):
         raise SamsaError(f"The kit has version {kit}, but {executable} has the older version {found}. {INSTALL_ADVICE}")

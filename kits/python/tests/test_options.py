@@ -88,3 +88,16 @@ def test_an_older_executable_is_rejected(tmp_path, monkeypatch):
     monkeypatch.setattr(_process, "find_executable", lambda: str(older))
     with pytest.raises(SamsaError, match=f"version {metadata.version('samsa-kafka')}, but .* older version 0.4.9"):
         Samsa()
+
+
+def test_a_failed_start_has_its_cause():
+    with pytest.raises(SamsaError, match="code 1 during startup: fehlt-ä.yaml: no such file in "):
+        Samsa(project="fehlt-ä.yaml")
+
+
+def test_a_broker_has_one_address_from_its_creation():
+    broker = Samsa("--user", "alice:secret")
+    address = broker.bootstrap_servers
+    with broker:
+        assert broker.call("GET", "/health")["bootstrapServers"] == address
+        assert broker.client_config()["sasl.password"] == "secret"

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
 import { parse } from 'yaml'
@@ -14,6 +14,7 @@ t.test('the action builds samsa in a job with NODE_ENV=production', async (t) =>
   }
   const script = `git archive HEAD | tar -xC "$GITHUB_ACTION_PATH"\n${install.run}`
   t.match(await run('bash', ['-ec', script], { env, timeoutMs: 600_000 }), { code: 0 })
+  t.notOk(existsSync(join(env.GITHUB_ACTION_PATH, 'node_modules/tap')), 'without the test tools')
   const samsa = join(env.RUNNER_TEMP, 'samsa/node_modules/.bin/samsa')
   t.match(await run(samsa, ['--version']), { code: 0, stdout: /\d+\.\d+\.\d+/ })
 })

@@ -56,13 +56,15 @@ t.test('a missing or older executable is explained, and a newer one is accepted'
   await shell(clone, `go test -c -o '${bin}/tests'`, env)
   const runTests = () => tryShell(bin, './tests', { PATH: bin })
   const install = (version: string): void => {
-    const script = `#!/bin/sh\n[ "$1" = --version ] && echo ${version} || exec '${executable}' "$@"\n`
+    const script = `#!/bin/bash\nexec '${executable}' "$@" > >(/bin/sed -u 's/"${VERSION}"/"${version}"/')\n`
     writeFileSync(join(bin, 'samsa'), script, { mode: 0o755 })
   }
   t.match(await runTests(), { code: 1, stdout: /neither on the PATH.*npm run kit -- go/ })
   install('0.4.9')
   const message = `version ${VERSION}, but ${bin}/samsa has the older version 0.4.9`
   t.match(await runTests(), { code: 1, stdout: containing(message) })
+  writeFileSync(join(bin, 'samsa'), '#!/bin/sh\n[ "$1" = --version ] && echo 0.4.9\n')
+  t.match(await runTests(), { code: 1, stdout: containing(message) }, 'it predates --json')
   install('10.0.0')
   t.match(await runTests(), { code: 0 })
 })

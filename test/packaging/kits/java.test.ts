@@ -66,13 +66,33 @@ t.test(
   'on a platform that the repository lacks, the PATH needs a current executable',
   async (t) => {
     const script = `${mvn} -DargLine=-Dos.arch=riscv64`
-    t.match(await tryShell(clone, script), { code: 1, stdout: /executable for \w+-riscv64\. Run / })
+    t.match(await tryShell(clone, script), {
+      code: 1,
+      stdout: /executable for \w+-riscv64\. Run .*\.m2/,
+    })
     const bin = projectWith(t, { samsa: '#!/bin/sh\necho 0.4.9\n' })
     const older = await tryShell(clone, `chmod +x '${bin}/samsa'; PATH='${bin}':$PATH ${script}`)
     const message = `version ${VERSION}, but samsa has the older version 0.4.9`
     t.match(older, { code: 1, stdout: containing(message) })
   },
 )
+
+t.test("a module finds the parent POM's repository", async (t) => {
+  const url = await documented('java', 'multiModuleProjectDirectory')
+  const parent = '<groupId>shop</groupId><artifactId>parent</artifactId><version>1</version>'
+  const root = projectWith(t, {
+    '.mvn/jvm.config': '',
+    'pom.xml': `<project><modelVersion>4.0.0</modelVersion>${parent}<packaging>pom</packaging>
+      <repositories><repository><id>samsa</id>${url}</repository></repositories></project>`,
+    'orders/pom.xml': pom.replace('</project>', `<parent>${parent}</parent></project>`),
+  })
+  await shell(
+    root,
+    `ln -s '${clone}/third_party' .; cp -r '${clone}/src' orders; rm -r '${local}/samsa'`,
+  )
+  await shell(join(root, 'orders'), mvn)
+  t.strictSame(failures(surefireReports(join(root, 'orders'))), [undefined])
+})
 
 t.test('Gradle uses the same coordinates', async (t) => {
   const env = { PATH: `${process.env.SAMSA_TEST_GRADLE}:${process.env.PATH}` }

@@ -3,6 +3,7 @@ package samsa;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -11,23 +12,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A running {@code samsa start}. It exits with the JVM. */
 final class BrokerProcess {
-  private static final Pattern CONTROL_URL = Pattern.compile("control API is at (\\S+)");
   private static final String CONTROL_TOKEN = "--control-token";
-  private static final Pattern REGISTRY_URL = Pattern.compile("schema registry is at (\\S+)");
-  /** Matches the path of the client properties file, printed with {@code --tls} or {@code --user}. */
-  private static final Pattern LOGIN = Pattern.compile("logs? in with (.*)");
-  /** Matches the last line of a broker that has a project file. */
-  private static final Pattern PROJECT_LINE = Pattern.compile("^its project file is ");
   private static final Pattern PROJECT = Pattern.compile("--project(=.*)?", Pattern.DOTALL);
-  private static final Pattern SECURED = Pattern.compile("--(tls|users?|iam-user)(=.*)?", Pattern.DOTALL);
   private static final long STOP_TIMEOUT_SECONDS = 10;
 
   final ControlClient control;
+  final String bootstrapServers;
   /** Null without a schema registry. */
   final String schemaRegistryUrl;
   /** TLS and SASL client properties. */
@@ -41,14 +35,12 @@ final class BrokerProcess {
     String executable = Executable.find();
     process = launch(executable);
     try {
-      // This runs while the broker starts.
-      VersionCheck.run(executable, Samsa.class.getPackage().getImplementationVersion());
-      Pattern lastLine = hasProject() ? PROJECT_LINE : hasOption(SECURED) ? LOGIN : CONTROL_URL;
-      String message = readUntil(process.inputReader(), lastLine);
-      schemaRegistryUrl = find(message, REGISTRY_URL);
-      control = new ControlClient(find(message, CONTROL_URL), controlToken());
-      String loginFile = find(message, LOGIN);
-      if (loginFile != null) readLogin(Path.of(loginFile));
+      Map<String, Object> ready = awaitReady(executable);
+      bootstrapServers = (String) ready.get("bootstrapServers");
+      schemaRegistryUrl = (String) ready.get("schemaRegistryUrl");
+      control = new ControlClient((String) ready.get("controlUrl"), controlToken());
+      List<Map<String, Object>> logins = Json.objects(ready.get("logins"));
+      if (!logins.isEmpty()) readLogin(Path.of((String) logins.get(0).get("properties")));
     } catch (IOException e) {
       stop();
       throw new UncheckedIOException(e);
@@ -59,7 +51,7 @@ final class BrokerProcess {
   }
 
   private Process launch(String executable) {
-    List<String> command = new ArrayList<>(List.of(executable, "start", "--memory"));
+    List<String> command = new ArrayList<>(List.of(executable, "start", "--json", "--memory"));
     command.addAll(List.of("--port", "0", "--control-port", "0"));
     String profile = System.getenv().getOrDefault("SAMSA_PROFILE", "");
     if (!hasProject()) command.addAll(List.of("--profile", profile.isEmpty() ? "test" : profile));
@@ -97,7 +89,7 @@ final class BrokerProcess {
   }
 
   private boolean hasProject() {
-    return hasOption(PROJECT) && !options.contains("--no-project");
+    return options.stream().anyMatch(PROJECT.asMatchPredicate()) && !options.contains("--no-project");
   }
 
   /** Returns the token that the HTTP API requires, or an empty string if it requires none. */
@@ -111,22 +103,24 @@ final class BrokerProcess {
     return token;
   }
 
-  private boolean hasOption(Pattern pattern) {
-    return options.stream().anyMatch(pattern.asMatchPredicate());
+  /** Returns the fields of the line that {@code samsa start --json} prints. */
+  private Map<String, Object> awaitReady(String executable) throws IOException {
+    BufferedReader output = process.inputReader(StandardCharsets.UTF_8);
+    // A wrapper script can print other lines first.
+    String line = output.lines().filter(each -> each.startsWith("{")).findFirst().orElse(null);
+    if (line == null) throw explainExit(executable);
+    Map<String, Object> result = Json.object(Json.read(line));
+    VersionCheck.require(executable, (String) result.get("version"));
+    if ("ready".equals(result.get("status"))) return result;
+    throw new SamsaException("Cannot start samsa: " + result.get("message"));
   }
 
-  /** Returns the pattern's first group, or null if there is no match. */
-  private static String find(String text, Pattern pattern) {
-    Matcher matcher = pattern.matcher(text);
-    return matcher.find() ? matcher.group(1) : null;
-  }
-
-  private static String readUntil(BufferedReader output, Pattern lastLine) throws IOException {
-    var text = new StringBuilder();
-    for (String line; (line = output.readLine()) != null; ) {
-      text.append(line).append('\n');
-      if (lastLine.matcher(line).find()) return text.toString();
-    }
-    throw new SamsaException("samsa exited during startup; see stderr for the cause");
+  /** Explains an exit without a result: the executable predates {@code --json}, cannot run, or has crashed. */
+  private SamsaException explainExit(String executable) throws IOException {
+    String version = VersionCheck.query(executable);
+    VersionCheck.require(executable, version);
+    int code = process.onExit().join().exitValue();
+    return new SamsaException(
+        executable + " exited with code " + code + " during startup. With --version, it prints: " + version);
   }
 }

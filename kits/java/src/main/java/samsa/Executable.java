@@ -10,15 +10,22 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Map;
 
 /** The samsa executable that is bundled in a platform-specific jar. */
 final class Executable {
   static final String INSTALL_ADVICE =
       "Run \"npm run kit -- java\" in a checkout of samsa, use a Maven repository that includes this platform,"
-          + " or put a current samsa executable on the PATH.";
+          + " or put a current samsa executable on the PATH. After a change to the repository, delete Maven's copy,"
+          + " ~/.m2/repository/samsa, or run Gradle with --refresh-dependencies.";
+  private static final String PROPERTY = "samsa.executable";
+  /** The dynamic loaders that the Linux executables need, relative to the root. Alpine has musl's instead. */
+  private static final Map<String, String> GLIBC_LOADERS =
+      Map.of("linux-x64", "lib64/ld-linux-x86-64.so.2", "linux-arm64", "lib/ld-linux-aarch64.so.1");
   private static final String ON_PATH = "samsa";
   private static final String PLATFORM = platform(System.getProperty("os.name"), System.getProperty("os.arch"));
   private static final String NAME = PLATFORM.startsWith("win32") ? "samsa.exe" : "samsa";
+  private static final boolean LACKS_GLIBC = lacksGlibc(PLATFORM, Path.of("/"));
   private static final Duration CACHE_RETENTION = Duration.ofDays(30);
   private static final String FOLDER = resourceFolder();
   private static final String RESOURCE = FOLDER + NAME;
@@ -39,6 +46,11 @@ final class Executable {
     };
   }
 
+  static boolean lacksGlibc(String platform, Path root) {
+    String loader = GLIBC_LOADERS.get(platform);
+    return loader != null && !Files.exists(root.resolve(loader));
+  }
+
   private static String resourceFolder() {
     String folder = "/samsa/bin/" + PLATFORM + "/";
     if (PLATFORM.startsWith("linux") || Executable.class.getResource(folder + NAME) != null) return folder;
@@ -48,13 +60,20 @@ final class Executable {
 
   /** Explains why a result of {@link #find} cannot be started. */
   static String describeFailure(String executable) {
-    if (!ON_PATH.equals(executable)) return "Cannot run " + executable;
+    if (executable.equals(System.getProperty(PROPERTY))) return "Cannot run -D" + PROPERTY + "=" + executable;
+    if (!ON_PATH.equals(executable)) return "Cannot run " + executable + ". Select another with -D" + PROPERTY;
+    if (LACKS_GLIBC) {
+      return "The bundled samsa executable needs glibc, and the PATH has no other."
+          + " Install Node, and samsa's npm package with \"npm install --global\".";
+    }
     return "Neither the class path nor the PATH has a samsa executable for " + PLATFORM + ". " + INSTALL_ADVICE;
   }
 
-  /** Returns the path of the bundled executable or, if the jar has none, a name to look up on the PATH. */
+  /** Returns the configured executable, or else the bundled one, or else a name to look up on the PATH. */
   static String find() {
-    if (Executable.class.getResource(RESOURCE) == null) return ON_PATH;
+    String configured = System.getProperty(PROPERTY, "");
+    if (!configured.isEmpty()) return configured;
+    if (LACKS_GLIBC || Executable.class.getResource(RESOURCE) == null) return ON_PATH;
     try (InputStream content = Executable.class.getResourceAsStream(RESOURCE)) {
       Path cache = Path.of(System.getProperty("user.home"), ".cache", "samsa");
       return unpacked(content, checksum(), cache).toString();

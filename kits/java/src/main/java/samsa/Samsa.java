@@ -55,6 +55,10 @@ public final class Samsa
   private int users;
   private boolean isShared;
   private boolean isIsolated;
+  /** Whether {@link #start} was called outside a test class, so that an application may retain the address. */
+  private boolean isStartedByCaller;
+  /** Whether the caller has stopped the broker, which then does not start on use. */
+  private boolean isClosed;
   /** The path of an isolated broker in its host's control API. */
   private String isolatedPath;
   private Reset resetMode = Reset.ALL;
@@ -158,21 +162,36 @@ public final class Samsa
   }
 
   @Override
-  public void beforeAll(ExtensionContext context) {
+  public synchronized void beforeAll(ExtensionContext context) {
     if (isIsolated) return;
-    if (users++ == 0 && !isShared) start();
+    if (users++ == 0) startIfStopped();
     storeOf(context).put(context.getUniqueId(), beginTest(Reset.NONE));
   }
 
   @Override
   public void beforeEach(ExtensionContext context) {
-    if (isIsolated) {
-      start();
-      users = 1;
+    if (isIsolated) claimIsolated();
+    if (process == null || (users == 0 && !isStartedByCaller)) {
+      stop();
+      throw new IllegalStateException("The Samsa extension field must be static");
     }
-    if (process == null) throw new IllegalStateException("The Samsa extension field must be static");
     TestScope test = beginTest(Map.of("reset", (isIsolated ? Reset.NONE : resetMode).apiName, "name", nameOf(context)));
     storeOf(context).put(context.getUniqueId(), test);
+  }
+
+  private synchronized void claimIsolated() {
+    if (users > 0) {
+      throw new IllegalStateException(
+          "This isolated broker is already running. For concurrent tests, declare Samsa.isolated() in a field"
+              + " that is not static, and use the default test instance lifecycle");
+    }
+    if (isStartedByCaller && process == null) {
+      throw new IllegalStateException(
+          "The isolated broker that start() returned has stopped with its test. For an address that outlives"
+              + " a test, use Samsa.shared()");
+    }
+    startIfStopped();
+    users = 1;
   }
 
   /** Returns a unique name such as {@code shop.ShopTest/anOrderIsPaid()/#2}. */
@@ -192,16 +211,20 @@ public final class Samsa
   public void afterEach(ExtensionContext context) {
     afterTestExecution(context);
     if (isIsolated && storeOf(context).get(context.getUniqueId()) != null) {
-      users = 0;
-      close();
+      releaseIsolated();
     }
     endScope(context);
   }
 
+  private synchronized void releaseIsolated() {
+    users = 0;
+    stop();
+  }
+
   @Override
-  public void afterAll(ExtensionContext context) {
+  public synchronized void afterAll(ExtensionContext context) {
     if (isIsolated) return;
-    if (--users == 0 && !isShared) close();
+    if (--users == 0 && !isStartedByCaller) stop();
     endScope(context);
   }
 
@@ -236,23 +259,38 @@ public final class Samsa
     return isIsolated ? isolatedPath : process;
   }
 
-  public Samsa start() {
-    if (isIsolated) return startIsolated();
-    process = new BrokerProcess(options);
-    control = process.control;
-    schemaRegistryUrl = process.schemaRegistryUrl;
-    login = process.login;
-    bootstrapServers = (String) call("GET", "/health", null).get("bootstrapServers");
-    seeds.forEach(this::load);
+  /**
+   * Starts the broker, unless it is running. If it is not isolated and starts before its test class, it runs
+   * until {@link #close} or the exit of the JVM.
+   */
+  public synchronized Samsa start() {
+    startIfStopped();
+    if (users == 0) isStartedByCaller = true;
     return this;
   }
 
-  private synchronized Samsa startIsolated() {
-    if (isolatedPath != null) {
-      throw new IllegalStateException(
-          "This isolated broker is already running. For concurrent tests, declare Samsa.isolated() in a field"
-              + " that is not static, and use the default test instance lifecycle");
+  private void startIfStopped() {
+    if (process != null) return;
+    isClosed = false;
+    if (isIsolated) startIsolated();
+    else startProcess();
+    try {
+      seeds.forEach(this::load);
+    } catch (SamsaException e) {
+      stop();
+      throw e;
     }
+  }
+
+  private void startProcess() {
+    process = new BrokerProcess(options);
+    control = process.control;
+    bootstrapServers = process.bootstrapServers;
+    schemaRegistryUrl = process.schemaRegistryUrl;
+    login = process.login;
+  }
+
+  private void startIsolated() {
     Samsa host = HOSTS.computeIfAbsent(options, key -> new Samsa(key.toArray(String[]::new)).start());
     Map<String, Object> started = host.call("POST", "/isolated-brokers", "{}");
     isolatedPath = "/isolated-brokers/" + started.get("id");
@@ -261,17 +299,16 @@ public final class Samsa
     control = new ControlClient((String) started.get("controlUrl"), host.control.token());
     bootstrapServers = (String) started.get("bootstrapServers");
     schemaRegistryUrl = (String) started.get("schemaRegistryUrl");
-    try {
-      seeds.forEach(this::load);
-    } catch (SamsaException e) {
-      close();
-      throw e;
-    }
-    return this;
   }
 
   @Override
-  public void close() {
+  public synchronized void close() {
+    isClosed = bootstrapServers != null;
+    isStartedByCaller = false;
+    stop();
+  }
+
+  private void stop() {
     if (process == null) return;
     if (isIsolated) {
       String path = isolatedPath;
@@ -286,20 +323,23 @@ public final class Samsa
     process = null;
   }
 
-  /** Returns the {@code host:port} that clients connect to. */
+  /** Returns the {@code host:port} that clients connect to, never null. The first use starts the broker. */
   public String bootstrapServers() {
-    requireStarted();
+    ensureStarted();
     return bootstrapServers;
   }
 
-  private void requireStarted() {
-    if (!isIsolated || bootstrapServers != null) return;
+  /** Spring can read the address before JUnit calls the extension, and would replace null with its own. */
+  private synchronized void ensureStarted() {
+    if (!isIsolated && !isClosed) startIfStopped();
+    if (bootstrapServers != null) return;
     throw new IllegalStateException(
         "An isolated broker starts with its test. Use it in @BeforeEach or later, or call start()");
   }
 
   /** Returns the schema registry URL, or null without the option {@code "--schema-registry=0"}. */
   public String schemaRegistryUrl() {
+    ensureStarted();
     return schemaRegistryUrl;
   }
 
@@ -309,7 +349,7 @@ public final class Samsa
    * they include its URL.
    */
   public Map<String, Object> clientConfig() {
-    requireStarted();
+    ensureStarted();
     var config = new HashMap<>(login);
     config.put("bootstrap.servers", bootstrapServers);
     if (schemaRegistryUrl != null) config.put("schema.registry.url", schemaRegistryUrl);
@@ -342,8 +382,7 @@ public final class Samsa
   }
 
   ControlClient control() {
-    requireStarted();
-    if (control == null) throw new IllegalStateException("The broker has not been started. Call start() first");
+    ensureStarted();
     return control;
   }
 }

@@ -26,6 +26,14 @@ class ExecutableTest {
   }
 
   @Test
+  void linuxNeedsTheLoaderOfGlibc(@TempDir Path root) throws IOException {
+    assertTrue(Executable.lacksGlibc("linux-x64", root));
+    assertFalse(Executable.lacksGlibc("darwin-x64", root));
+    Files.createFile(Files.createDirectory(root.resolve("lib64")).resolve("ld-linux-x86-64.so.2"));
+    assertFalse(Executable.lacksGlibc("linux-x64", root));
+  }
+
+  @Test
   void aBuildIsUnpackedOnce() throws IOException {
     Path file = unpacked("a", "first");
     assertTrue(Files.isExecutable(file));

@@ -35,8 +35,17 @@ final class BrokerClasses {
         FILES.stream().filter(file -> BrokerClasses.class.getResource(PACKAGE + file) != null).toList();
     boolean isWanted = enabled.equals("true") && !present.isEmpty();
     if (isWanted) present.forEach(BrokerClasses::define);
+    else if (enabled.equals("true")) warnIfUnsupported();
     replaced = isWanted;
     return replaced;
+  }
+
+  /** Before spring-kafka 3.1, the embedded broker was one class, which has no replacement. */
+  private static void warnIfUnsupported() {
+    if (BrokerClasses.class.getResource(PACKAGE + "EmbeddedKafkaBroker.class") == null) return;
+    System.err.println(
+        "samsa warning: This version of spring-kafka-test is unsupported, so @EmbeddedKafka runs Apache Kafka. "
+            + "Use spring-kafka 3.3 or 4.x, or set -D" + ENABLED + "=false");
   }
 
   private static void define(String file) {

@@ -1,0 +1,61 @@
+// Installs the packages that a build needs, at their locked versions, unless the checkout has them.
+// Only Node's own modules may be imported here.
+import { spawnSync } from 'node:child_process'
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+
+/** The development dependencies that no build uses. */
+const TEST_TOOLS = [
+  '@biomejs/biome',
+  'axe-core',
+  'c8',
+  'fast-check',
+  'kafkajs',
+  'playwright-core',
+  'tap',
+  'tap-parser',
+  'tcompare',
+  'tsx',
+]
+const INSTALL = 'npm ci --include=dev --ignore-scripts --no-audit --no-fund'
+
+const root = fileURLToPath(new URL('..', import.meta.url))
+const modules = join(root, 'node_modules')
+
+/** Installs from a copy of the manifest, so that an interruption leaves no incomplete node_modules. */
+function install(manifest) {
+  mkdirSync(join(root, 'build'), { recursive: true })
+  const staging = mkdtempSync(join(root, 'build/install-'))
+  try {
+    writeFileSync(join(staging, 'package.json'), JSON.stringify(manifest))
+    for (const name of ['package-lock.json', '.npmrc']) {
+      if (existsSync(join(root, name))) cpSync(join(root, name), join(staging, name))
+    }
+    // On Windows, npm is a batch file, which needs the shell.
+    const { status } = spawnSync(INSTALL, { cwd: staging, shell: true, stdio: 'inherit' })
+    if (status !== 0) {
+      console.error(`Cannot install the packages that build samsa: "${INSTALL}" failed`)
+      process.exitCode = 1
+      return
+    }
+    rmSync(modules, { recursive: true, force: true })
+    renameSync(join(staging, 'node_modules'), modules)
+  } finally {
+    rmSync(staging, { recursive: true, force: true })
+  }
+}
+
+const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
+for (const name of TEST_TOOLS) delete manifest.devDependencies[name]
+const needed = Object.keys({ ...manifest.dependencies, ...manifest.devDependencies })
+if (!needed.every((name) => existsSync(join(modules, name)))) install(manifest)
