@@ -598,6 +598,13 @@ const full = [
     timeoutSeconds: 600,
   },
   {
+    name: 'example-rust-rdkafka',
+    weight: 2,
+    files: ['packaging/examples/rust-rdkafka'],
+    tools: ['cargo'],
+    timeoutSeconds: 900,
+  },
+  {
     name: 'example-franz-go',
     files: ['packaging/examples/franz-go'],
     tools: ['go'],

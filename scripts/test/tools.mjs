@@ -63,6 +63,7 @@ export const toolEnvironment = {
   SAMSA_TEST_UV: join(uvHome, 'bin'),
   SAMSA_TEST_GRADLE: join(gradleHome, 'bin'),
   SAMSA_TEST_WINE: wineHome,
+  SAMSA_TEST_CARGO: join(cache, 'samsa-test-cargo'),
   SAMSA_TEST_CHROMIUM: process.env.SAMSA_TEST_CHROMIUM ?? chromium,
   // argLine applies to the JVMs that run the tests.
   MAVEN_OPTS: `-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -DargLine=-XX:TieredStopAtLevel=1 ${process.env.MAVEN_OPTS ?? ''}`,
@@ -210,6 +211,10 @@ const tools = {
     ],
   },
   'kafka connect': packages('test/compat/connect/pom.xml', connectHome),
+  cargo: {
+    present: () => succeeds('cargo --version && command -v c++ && command -v make'),
+    install: [`${sudo}apt-get update -q`, `${sudo}apt-get install -qy cargo g++ make`],
+  },
   go: {
     // Older releases cannot read go.mod. These download the toolchain that it requires.
     present: () => succeeds(`go version | grep -Eq 'go(1\\.(2[4-9]|[3-9][0-9])|[2-9])'`),
