@@ -1,7 +1,8 @@
 use rdkafka::consumer::{BaseConsumer, Consumer};
 use rdkafka::{ClientConfig, Message};
 use shop::OrderDesk;
-use std::{env, process::Command, time::Duration};
+use std::time::{Duration, Instant};
+use std::{env, process::Command};
 
 fn servers() -> String {
     env::var("KAFKA_BOOTSTRAP_SERVERS").expect("run the tests with: samsa exec -- cargo test")
@@ -20,10 +21,15 @@ fn read(topic: &str, count: usize) -> Vec<String> {
         .create()
         .unwrap();
     consumer.subscribe(&[topic]).unwrap();
-    (0..count)
-        .map(|_| consumer.poll(Duration::from_secs(30)).expect("no record"))
-        .map(|record| String::from_utf8_lossy(record.unwrap().payload().unwrap()).into_owned())
-        .collect()
+    let deadline = Instant::now() + Duration::from_secs(30);
+    let mut values = Vec::new();
+    while values.len() < count && Instant::now() < deadline {
+        if let Some(record) = consumer.poll(Duration::from_millis(100)) {
+            let bytes = record.unwrap().payload().unwrap().to_vec();
+            values.push(String::from_utf8(bytes).unwrap());
+        }
+    }
+    values
 }
 
 #[test]
