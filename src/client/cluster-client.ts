@@ -3,6 +3,7 @@ import { type Network, type NetworkAddress, NetworkError } from '../env/net/netw
 import type { Random } from '../env/random.js'
 import type { Clock } from '../env/time/clock.js'
 import { pause } from '../env/time/clock.js'
+import { ZERO_UUID } from '../protocol/codec/field.js'
 import { ErrorCode, KafkaError, requireNone } from '../protocol/errors.js'
 import {
   FindCoordinatorRequest,
@@ -96,6 +97,7 @@ export class ClusterClient implements Brokers {
   readonly #brokers = new Map<number, BrokerAddress>()
   /** Cached node ids of partition leaders and coordinators. An error evicts the entry. */
   readonly #routes = new Map<string, number>()
+  readonly #topicIds = new Map<string, string>()
   /** The monotonic time until which a quota has muted each connection (KIP-219). */
   readonly #throttledUntilMs = new WeakMap<SocketTransport, number>()
   /** Whether a request has timed out, so that the broker for {@link client} must be chosen again. */
@@ -318,7 +320,8 @@ export class ClusterClient implements Brokers {
     // A response with only an error has no brokers.
     if (response.brokers.length > 0) this.#brokers.clear()
     for (const broker of response.brokers) this.#brokers.set(broker.nodeId, broker)
-    for (const { name, partitions } of response.topics) {
+    for (const { name, topicId, partitions } of response.topics) {
+      if (partitions.length > 0) this.#topicIds.set(name!, topicId)
       for (const { partitionIndex, leaderId } of partitions) {
         const key = partitionKey(name!, partitionIndex)
         if (leaderId < 0) this.#routes.delete(key)
@@ -326,6 +329,11 @@ export class ClusterClient implements Brokers {
       }
     }
     return response.topics
+  }
+
+  /** Returns the last id that {@link topics} has returned for a topic, or zero. */
+  knownTopicId(name: string): string {
+    return this.#topicIds.get(name) ?? ZERO_UUID
   }
 
   /**

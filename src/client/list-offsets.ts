@@ -22,6 +22,8 @@ export type Offsets = ReadonlyMap<string, number>
 export interface OffsetResult extends TopicPartition {
   readonly errorCode: number
   readonly offset: number
+  /** The leader epoch at that offset, or -1. */
+  readonly leaderEpoch?: number
 }
 
 /** Requests one offset per partition from a broker. */

@@ -117,6 +117,9 @@ export class Fetcher {
       position.isOutOfRange = true
     } else if (fetched.errorCode !== ErrorCode.NONE) {
       this.#fail([position], namedError(name, fetched.errorCode))
+    } else if (truncatedTo === requested.offset) {
+      // The new leader lacks only an epoch without records.
+      position.moveTo(truncatedTo)
     } else if (truncatedTo !== undefined) {
       this.#rewind(position, truncatedTo)
     } else {

@@ -170,8 +170,11 @@ export class GroupMember {
     }
     const { positions } = subscription
     const committed = await fetchOffsets(this.#coordinators, this.settings.groupId, positions)
-    const offsets = new Map(committed.map((each) => [partitionName(each), each.offset]))
-    for (const position of positions) position.resumeAt(offsets.get(partitionName(position)))
+    const offsets = new Map(committed.map((each) => [partitionName(each), each]))
+    for (const position of positions) {
+      const own = offsets.get(partitionName(position))
+      position.resumeAt(own?.offset, own?.leaderEpoch)
+    }
     this.#hasOffsets = true
   }
 

@@ -48,9 +48,9 @@ export class PartitionPosition implements TopicPartition {
   }
 
   /** Continues at the group's offset after a rebalance, unless that would repeat this consumer's records. */
-  resumeAt(committed: number | undefined): void {
+  resumeAt(committed: number | undefined, leaderEpoch?: number): void {
     const isAhead = this.isUncommitted && (this.isRewound || this.offset! > (committed ?? -1))
-    if (committed !== undefined && committed !== this.offset && !isAhead) this.moveTo(committed)
+    if (committed !== undefined && !isAhead) this.moveTo(committed, leaderEpoch)
     this.committed = committed
     this.#isProvisional = false
   }

@@ -48,7 +48,8 @@ export interface ScanOptions {
 export class PartitionScan {
   /** The next offset to read. */
   offset: number
-  #lastEpoch = -1
+  /** The leader epoch of the last batch read, or -1. */
+  lastEpoch = -1
   #fetchBytes = FIRST_FETCH_BYTES
 
   constructor(
@@ -89,7 +90,7 @@ export class PartitionScan {
       yield fetched
       if (fetched.nextOffset <= this.offset) return
       this.offset = fetched.nextOffset
-      this.#lastEpoch = fetched.leaderEpoch
+      this.lastEpoch = fetched.leaderEpoch
     }
   }
 
@@ -102,7 +103,7 @@ export class PartitionScan {
   async #fetch(): Promise<FetchedRecords | undefined> {
     const { topic, partition, to } = this.range
     const { isolation = 'read_committed', maxFetchBytes = MAX_FETCH_BYTES, topicId } = this.options
-    const position = { topic, topicId, partition, offset: this.offset, lastEpoch: this.#lastEpoch }
+    const position = { topic, topicId, partition, offset: this.offset, lastEpoch: this.lastEpoch }
     const limits = { isolation, maxBytes: this.#fetchBytes }
     const fetched = (await fetchPartitions(this.#leader, [position], limits))[0]!
     this.#fetchBytes = Math.min(this.#fetchBytes * FETCH_GROWTH, maxFetchBytes)
@@ -112,7 +113,7 @@ export class PartitionScan {
     }
     if (fetched.errorCode !== ErrorCode.NONE) throw this.#error(fetched.errorCode)
     const truncatedTo = truncationOffset(fetched, this.offset)
-    if (truncatedTo !== undefined) throw truncationError(this.range, truncatedTo)
+    if (truncatedTo !== undefined) throw new TruncationError(this.range, truncatedTo)
     return new FetchedRecords(position, fetched, this.options.onDamage, to)
   }
 
@@ -123,7 +124,7 @@ export class PartitionScan {
     const to = Math.min(start.offset, this.range.to)
     this.options.onDeleted?.({ ...this.range, from: this.offset, to })
     this.offset = to
-    this.#lastEpoch = -1
+    this.lastEpoch = -1
   }
 
   #error(errorCode: number): KafkaError {
@@ -131,8 +132,17 @@ export class PartitionScan {
   }
 }
 
-export const truncationError = (range: OffsetRange, offset: number): KafkaError =>
-  new KafkaError(
-    ErrorCode.OFFSET_OUT_OF_RANGE,
-    `${partitionName(range)} was truncated to offset ${offset} during the read, as after an unclean leader election`,
-  )
+/** A log has lost records of the range that is being read. */
+export class TruncationError extends KafkaError {
+  /** @param resumeOffset the first offset whose current record has not been read */
+  constructor(
+    range: OffsetRange,
+    truncatedTo: number,
+    readonly resumeOffset = truncatedTo,
+  ) {
+    super(
+      ErrorCode.OFFSET_OUT_OF_RANGE,
+      `${partitionName(range)} was truncated to offset ${truncatedTo} during the read, as after an unclean leader election`,
+    )
+  }
+}

@@ -21,6 +21,8 @@ export interface SubscriptionSettings {
   readonly partition?: number | undefined
   /** Start offsets or special ListOffsets timestamps, by partition. */
   readonly starts?: ReadonlyMap<number, bigint> | undefined
+  /** The leader epochs at those offsets, with which a truncation is detected. */
+  readonly startEpochs?: ReadonlyMap<number, number>
   /** The id that the topic had when the caller looked up its offsets. */
   readonly topicId?: string
   readonly warn: (message: string) => void
@@ -148,6 +150,8 @@ export class Subscription {
     const isNew = this.#topics.has(partition.topic) && partition.partition >= initialCount
     const position = new PartitionPosition(partition, given ?? (isNew ? EARLIEST : undefined))
     position.isRewound = isRecreated
+    if (!isRecreated)
+      position.leaderEpoch = this.settings.startEpochs?.get(position.partition) ?? -1
     this.#positions.set(partitionName(partition), position)
   }
 }

@@ -1,12 +1,20 @@
 import { pause as sleep } from '../../env/time/clock.js'
 import { baseOffset, HEADER_SIZE } from '../../protocol/records/index.js'
+import { partitionName } from '../../protocol/topic-partition.js'
 import type { ClusterClient } from '../cluster-client.js'
-import { LATEST, type Offsets, offsetIn, queryLeaders, timestampQuery } from '../list-offsets.js'
+import {
+  LATEST,
+  type OffsetQuery,
+  type Offsets,
+  offsetIn,
+  queryLeaders,
+  timestampQuery,
+} from '../list-offsets.js'
 import { type LedPartition, partitionsIn, type TopicMetadata } from '../metadata.js'
 import { isRetriablePartitionError } from '../retry.js'
 import { fetchPartition, type Isolation, isolationLevelOf } from './fetch.js'
 import { type OffsetRange, type OnDamage, offsetsText } from './fetched-records.js'
-import { PartitionScan, type Pause, truncationError, type Visit } from './partition-scan.js'
+import { PartitionScan, type Pause, TruncationError, type Visit } from './partition-scan.js'
 
 /** The limit on consecutive empty responses for offsets that the leader has, and the pause after each. */
 const MAX_EMPTY_RESPONSES = 20
@@ -31,6 +39,8 @@ export class TopicReader {
   readonly partitionCount: number
   /** The selected partitions, in order. */
   readonly partitions: readonly number[]
+  /** By partition, the leader epoch at the end of the read. No record before that end has a later one. */
+  readonly endEpochs = new Map<number, number>()
   #leaders: readonly LedPartition[] | undefined
 
   private constructor(
@@ -53,7 +63,17 @@ export class TopicReader {
 
   /** Runs a {@link timestampQuery} on every selected partition. */
   offsetsAt(timestamp: bigint, isolation: Isolation = 'read_uncommitted'): Promise<Offsets> {
-    const query = timestampQuery(timestamp, isolationLevelOf(isolation))
+    const isFirstEnd = timestamp === LATEST && this.endEpochs.size === 0
+    const query: OffsetQuery = async (leader, partitions) => {
+      const results = await timestampQuery(timestamp, isolationLevelOf(isolation))(
+        leader,
+        partitions,
+      )
+      for (const { partition, leaderEpoch = -1 } of isFirstEnd ? results : []) {
+        this.endEpochs.set(partition, leaderEpoch)
+      }
+      return results
+    }
     return this.brokers.withFailover(async () => {
       const leaders = this.#leaders ?? (await this.#findLeaders())
       this.#leaders = undefined
@@ -91,7 +111,9 @@ export class TopicReader {
     let emptyResponses = 0
     while (emptyResponses < MAX_EMPTY_RESPONSES) {
       const { offset } = scan
-      if (!(await scan.read(visit, pause))) return false
+      const isComplete = await scan.read(visit, pause)
+      this.#checkEpoch(scan)
+      if (!isComplete) return false
       if (scan.offset >= range.to || (await this.#isRestCompacted(scan))) return true
       emptyResponses = scan.offset > offset ? 1 : emptyResponses + 1
       await sleep(this.brokers.clock, EMPTY_BACKOFF_MS)
@@ -102,12 +124,22 @@ export class TopicReader {
     return true
   }
 
+  /** Reports a log that was truncated ahead of the scan, and has grown again. */
+  #checkEpoch({ range, lastEpoch }: PartitionScan): void {
+    const endEpoch = this.endEpochs.get(range.partition) ?? -1
+    if (endEpoch < 0 || lastEpoch <= endEpoch) return
+    this.endEpochs.set(range.partition, lastEpoch)
+    this.options.warn(
+      `${partitionName(range)} was truncated during the read, as after an unclean leader election, so newer records have replaced some of the selected ones`,
+    )
+  }
+
   /** Whether the next batch starts after the range. @throws KafkaError if the log has become shorter */
   async #isRestCompacted({ range, offset }: PartitionScan): Promise<boolean> {
     const { topic, partition } = range
     // A new leader rejects ListOffsets until it has reached the former high watermark (KIP-207).
     const end = offsetIn(await this.offsetsAt(LATEST), topic, partition)
-    if (end < range.to) throw truncationError(range, end)
+    if (end < range.to) throw new TruncationError(range, end, Math.min(end, offset))
     const leader = this.brokers.leader(topic, partition)
     const limits = { isolation: 'read_uncommitted', maxBytes: 1 } as const
     const position = { topic, topicId: this.topicId, partition, offset }

@@ -1,6 +1,6 @@
 import { visibleTopicConfigs } from '../../admin/configs.js'
 import type { Brokers } from '../../client/brokers.js'
-import { partitionsOf } from '../../client/metadata.js'
+import { knownTopic } from '../../client/metadata.js'
 import { groupByTopic } from '../../protocol/topic-partition.js'
 import { requireNoOtherWriter } from '../../schema-registry/administration.js'
 import { isPlainValue, setSchemaId } from '../../schema-registry/decoding/framing.js'
@@ -25,12 +25,17 @@ import { type Batch, type ResumeAdvice, type Row, WriteProgress } from './write-
 export interface ImportTopic {
   readonly partitions: number
   readonly configs: TopicConfigs
+  /** Undefined if the topic does not exist yet. */
+  readonly topicId?: string
   /** Set if the user may not read the configs, so that all are unknown. */
   readonly areConfigsDenied?: boolean
 }
 
 /** Sends a batch, or throws to end the write. */
-export type SendBatch = (send: () => Promise<ProducedBatch>) => Promise<ProducedBatch>
+export type SendBatch = (
+  topic: string,
+  send: () => Promise<ProducedBatch>,
+) => Promise<ProducedBatch>
 
 export interface WriteOptions {
   readonly brokers: Brokers
@@ -205,7 +210,7 @@ export class RecordImport {
   /** @throws KafkaError */
   async write(options: WriteOptions): Promise<void> {
     const { brokers, topics, nowMs, identify, progress = this.progress(topics) } = options
-    const { guard = (send) => send(), onWritten } = options
+    const { guard = (_, send) => send(), onWritten } = options
     this.#progress = progress
     const writers = new Map<string, TopicWriter>()
     for (const [name, { partitions, configs }] of topics) {
@@ -219,7 +224,9 @@ export class RecordImport {
     for await (const batch of this.#partitioned(topics, nowMs)) {
       const { topic, partition, timestamp } = batch
       const track: TrackBatch<Row> = async (_, records, send) => {
-        const produced = await progress.track({ topic, partition, records }, () => guard(send))
+        const produced = await progress.track({ topic, partition, records }, () =>
+          guard(topic, send),
+        )
         onWritten?.([produced])
         return produced
       }
@@ -276,10 +283,11 @@ export class RecordImport {
 
 /** Describes an existing topic. @throws KafkaError */
 export async function describeTarget(brokers: Brokers, topic: string): Promise<ImportTopic> {
-  const { length: partitions } = await partitionsOf(brokers, topic)
+  const { partitions, topicId } = await knownTopic(brokers, topic)
   const configs = await visibleTopicConfigs(brokers, topic)
   return {
-    partitions,
+    topicId,
+    partitions: partitions.length,
     configs: (name) => configs?.find((each) => each.name === name)?.value,
     areConfigsDenied: configs === undefined,
   }

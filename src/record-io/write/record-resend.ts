@@ -129,7 +129,7 @@ export class RecordResend {
     const { brokers, to, nowMs } = options
     const resume = withoutSource(options.resume)
     const selection = selectionOf(options.resume)
-    if (selection !== undefined) this.#retainOnly(selection)
+    if (selection?.isFixed) this.#retainOnly(selection.ranges)
     const lost = this.#selected.find(({ origin }) => (to ?? origin) === undefined)
     if (lost) throw new NoOriginError(`${lost.at} has no header with its original topic`)
     const topics = new Map<string, ImportTopic>()
@@ -140,8 +140,8 @@ export class RecordResend {
     const { topicId } = await knownTopic(brokers, this.sourceTopic)
     requireSameSource(options.resume, topicId)
     // A resend to its own source would select its copies in the next attempt.
-    const canMove = options.canSelectionMove || topics.has(this.sourceTopic)
-    const source = sourceSuffix(topicId, selection ?? (canMove ? this.#ranges : []))
+    const isFixed = options.canSelectionMove || topics.has(this.sourceTopic)
+    const source = sourceSuffix(topicId, selection ?? { ranges: this.#ranges, isFixed })
     const restoreWarnings = await this.#restoreOriginals(brokers, to)
     const routed = this.#selected.map((selected) => {
       const topic = to ?? selected.origin!.topic

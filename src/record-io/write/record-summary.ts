@@ -64,6 +64,10 @@ export class RecordSummary {
     }
   }
 
+  get hasTimestamps(): boolean {
+    return this.#timestamp.value >= 0
+  }
+
   /**
    * Returns the number of partitions that a new topic needs for the records' explicit partitions.
    *

@@ -1,28 +1,38 @@
 // The part of a resend's resume token that describes its source: `+TOPIC_ID`, and `,PARTITION=FROM-TO`
-// for each partition of a selection that could move.
+// for each partition with selected records. `TO` is empty if the selection may grow.
 
 import type { OffsetRange } from '../../client/consumer/fetched-records.js'
+import { shortId } from './write-progress.js'
 
-const SUFFIX = /\+([\w-]{6})((?:,\d+=\d+-\d+)*)$/
-const ID_LENGTH = 6
+const SUFFIX = /\+([\w-]{6})((?:,\d+=\d+-\d*)*)$/
 
 export type SelectedRange = Omit<OffsetRange, 'topic'>
+
+/** The offsets that the first attempt of a resend has selected. */
+export interface FirstSelection {
+  readonly ranges: readonly SelectedRange[]
+  /** Whether later attempts select no other offsets. Otherwise, the ranges have no end. */
+  readonly isFixed: boolean
+}
 
 export const withoutSource = (token: string | undefined): string | undefined =>
   token?.replace(SUFFIX, '')
 
-export function sourceSuffix(topicId: string, ranges: readonly SelectedRange[]): string {
-  const texts = ranges.map(({ partition, from, to }) => `,${partition}=${from}-${to}`)
-  return `+${topicId.slice(0, ID_LENGTH)}${texts.join('')}`
+export function sourceSuffix(topicId: string, { ranges, isFixed }: FirstSelection): string {
+  const texts = ranges.map(
+    ({ partition, from, to }) => `,${partition}=${from}-${isFixed ? to : ''}`,
+  )
+  return `+${shortId(topicId)}${texts.join('')}`
 }
 
-/** Returns the offsets that the first attempt selected, or undefined if the token does not fix them. */
-export function selectionOf(token: string | undefined): readonly SelectedRange[] | undefined {
+/** Returns undefined without a token, and for one of 0.6.0. */
+export function selectionOf(token: string | undefined): FirstSelection | undefined {
   const text = SUFFIX.exec(token ?? '')?.[2]
   if (!text) return undefined
-  return [...text.matchAll(/(\d+)=(\d+)-(\d+)/g)].map(([, partition, from, to]) => {
-    return { partition: Number(partition), from: Number(from), to: Number(to) }
+  const ranges = [...text.matchAll(/(\d+)=(\d+)-(\d*)/g)].map(([, partition, from, to]) => {
+    return { partition: Number(partition), from: Number(from), to: Number(to || Infinity) }
   })
+  return { ranges, isFixed: ranges.every(({ to }) => Number.isFinite(to)) }
 }
 
 /** @throws TypeError if the token's offsets refer to an earlier topic with the same name */

@@ -1,16 +1,24 @@
 import type { SourceRecord } from '../read/record-source.js'
 import { failureReport, isRejection } from './failure-report.js'
 
-/** The input's name, and for each target `/TOPIC:PARTITIONS` with a list of `,ROUTE=POSITION`. */
-const TOKEN = /^[\w.-]+(\/[\w.-]+:\d+(,\d+(:\d+)?=\d+)+)*$/
+/** The input's name, and for each target `/TOPIC:PARTITIONS:ID` with a list of `,ROUTE=POSITION`. */
+const TOKEN = /^[\w.-]+(\/[\w.-]+:\d+(:[\w-]+)?(,\d+(:\d+)?=\d+)+)*$/
 
 /** The end of a file's token. Tokens of 0.6.0 lack it. */
 const DIGEST = /\+([0-9a-f]{1,8})$/
 
+/** Returns the part of a topic id that a token contains. */
+export const shortId = (topicId: string): string => topicId.slice(0, 6)
+
+export const recreatedTargetError = (topic: string): TypeError =>
+  new TypeError(
+    `the resume token belongs to an earlier topic ${topic}, which was deleted with the written records: omit the token`,
+  )
+
 /** Returns the instruction for continuing a write, such as `repeat the command with --resume TOKEN`. */
 export type ResumeAdvice = (token: string) => string
 
-type Targets = ReadonlyMap<string, { readonly partitions: number }>
+type Targets = ReadonlyMap<string, { readonly partitions: number; readonly topicId?: string }>
 /** By topic and route: the number of written records of a file, or the next offset of a source partition. */
 type Positions = Map<string, Map<string, number>>
 
@@ -33,8 +41,6 @@ export class WriteProgress {
   /** The number of acknowledged records, without those of earlier attempts. */
   written = 0
   readonly #positions: Positions = new Map()
-  /** The partition counts for which the positions are valid. */
-  readonly #partitions = new Map<string, number>()
   /** The number of a file's records that {@link unwritten} has seen, by target partition. */
   readonly #seen = new Map<string, number>()
   /** The description of the last written record of each route. */
@@ -50,10 +56,9 @@ export class WriteProgress {
    */
   constructor(
     private readonly input: string,
-    targets: Targets,
+    private readonly targets: Targets,
     token?: string,
   ) {
-    for (const [topic, { partitions }] of targets) this.#partitions.set(topic, partitions)
     if (token !== undefined) this.#restore(token)
   }
 
@@ -146,7 +151,9 @@ export class WriteProgress {
     const suffix = digest === undefined || positions.size === 0 ? '' : `+${digest.toString(16)}`
     const topics = [...positions].map(([topic, routes]) => {
       const entries = [...routes].map(([route, position]) => `${route}=${position}`)
-      return `${topic}:${this.#partitions.get(topic)},${entries.join()}`
+      const { partitions, topicId } = this.targets.get(topic)!
+      const id = topicId === undefined ? '' : `:${shortId(topicId)}`
+      return `${topic}:${partitions}${id},${entries.join()}`
     })
     return [this.input, ...topics].join('/') + suffix
   }
@@ -166,8 +173,10 @@ export class WriteProgress {
       this.#digest = digest === undefined ? undefined : Number.parseInt(digest, 16)
     for (const part of topics) {
       const [target, ...entries] = part.split(',')
-      const [topic, partitions] = target!.split(':') as [string, string]
-      if (this.#partitions.get(topic) !== Number(partitions)) {
+      const [topic, partitions, id = ''] = target!.split(':') as [string, string, string?]
+      const current = this.targets.get(topic)
+      if (current?.topicId?.startsWith(id) === false) throw recreatedTargetError(topic)
+      if (current?.partitions !== Number(partitions)) {
         throw new TypeError(
           `the resume token requires the target ${topic} with ${partitions} partitions`,
         )

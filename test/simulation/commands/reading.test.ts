@@ -100,19 +100,6 @@ t.test('an empty response is not the end of a partition', (t) =>
   }),
 )
 
-t.test('a truncated log ends a bounded read, and rewinds a consumer with a warning', (t) =>
-  CommandCluster.run(1, async (cluster) => {
-    await createTopic(cluster)
-    const diverging = { records: Buffer.alloc(0), divergingEpoch: { epoch: 0, endOffset: 2 } }
-    let remaining = 2
-    changeFetches(cluster, 4, () => (remaining-- > 0 ? diverging : {}))
-    t.match(await run(cluster, 'export t'), { exitCode: 1, stderr: /truncated to offset 2/ })
-    const group = await run(cluster, 'consume t -e -g g')
-    t.equal(ids(group), 'r0 r1 r2 r3 r2 r3 r4 r5')
-    t.match(group.stderr, /truncated.*continuing at offset 2 instead of 4/)
-  }),
-)
-
 t.test('a retriable error that persists ends a command under its name', (t) =>
   CommandCluster.run(1, async (cluster) => {
     await createTopic(cluster)

@@ -14,6 +14,9 @@ async function createTopic(cluster: CommandCluster, name: string): Promise<Model
   return topic
 }
 
+/** Removes the parts that a token of 0.6.0 lacks. */
+const asReleased = (token: string): string => token.replace(/:[\w-]{6},/, ',').split('+')[0]!
+
 const run = (cluster: CommandCluster, line: string) => samsa(cluster, line.split(' '), ROWS)
 
 /** Rejects a command's second batch, and returns the resume token. */
@@ -33,7 +36,7 @@ t.test('an import is not resumed with other keys, and accepts a token of 0.6.0',
     const refused = await run(cluster, `import t - --resume ${token}`)
     t.match(refused, { exitCode: 1, stderr: /rows now go to other partitions/ })
     t.strictSame(await topic.log(), before)
-    await run(cluster, `import t - --key-field id --resume ${token.split('+')[0]}`)
+    await run(cluster, `import t - --key-field id --resume ${asReleased(token)}`)
     const values = (await topic.log()).map(({ value }) => value)
     t.strictSame(values.sort(), ROWS.trim().split('\n').sort())
   }),
@@ -56,7 +59,7 @@ t.test('a resend reports a token that cannot fix its selection', (t) =>
     await source.append(0, 30)
     const line = 'resend s --to t --last 20'
     const token = await failMidway(cluster, line)
-    const old = await run(cluster, `${line} --resume ${token.split('+')[0]}`)
+    const old = await run(cluster, `${line} --resume ${asReleased(token)}`)
     t.match(old, { exitCode: 0, stderr: /does not list the offsets/ })
     await source.recreate()
     await source.append(0, 30)
@@ -64,7 +67,7 @@ t.test('a resend reports a token that cannot fix its selection', (t) =>
   }),
 )
 
-t.test('an import fails if its topic is recreated meanwhile', (t) =>
+t.test('a write reports a topic that is recreated meanwhile', (t) =>
   CommandCluster.run(1, async (cluster) => {
     const topic = await createTopic(cluster, 't')
     let count = 0
@@ -72,6 +75,8 @@ t.test('an import fails if its topic is recreated meanwhile', (t) =>
       api === 'Produce' && ++count === 2 ? topic.recreate().then(() => proceed()) : undefined,
     )
     t.match(await run(cluster, 'import t -'), { exitCode: 1, stderr: /deleted and recreated/ })
+    count = 0
+    t.match((await run(cluster, 'produce t')).stderr, /warning: topic t was deleted and recreated/)
   }),
 )
 
@@ -93,5 +98,40 @@ t.test('produce rejects a token that does not fit', (t) =>
   CommandCluster.run(1, async (cluster) => {
     t.match(await run(cluster, 'produce t --resume 1.x'), { exitCode: 2, stderr: /is invalid/ })
     t.match(await run(cluster, 'produce t --resume 31'), { exitCode: 1, stderr: /longer input/ })
+  }),
+)
+
+t.test('a token is refused for a recreated target', (t) =>
+  CommandCluster.run(1, async (cluster) => {
+    await (await createTopic(cluster, 's')).append(0, 30)
+    const topic = await createTopic(cluster, 't')
+    for (const line of ['import t -', 'produce t', 'resend s --to t']) {
+      const token = await failMidway(cluster, line)
+      await topic.recreate()
+      const { stderr } = await run(cluster, `${line} --resume ${token}`)
+      t.match(stderr, /belongs to an earlier topic t/, line)
+    }
+  }),
+)
+
+t.test('a resend names the selected offsets that have been deleted', (t) =>
+  CommandCluster.run(1, async (cluster) => {
+    await (await createTopic(cluster, 's')).append(0, 30)
+    await createTopic(cluster, 't')
+    const token = await failMidway(cluster, 'resend s --to t')
+    await cluster.admin.deleteRecords('s', 0, 20)
+    const stderrOf = async (more: string) => (await run(cluster, `resend s --to t ${more}`)).stderr
+    t.match(await stderrOf(`--resume ${token}`), /skipped offsets 0 to 19 of s-0/)
+    t.match(await stderrOf('--from 5'), /skipped offsets 5 to 19 of s-0/)
+    t.equal(await stderrOf('--from 0'), '')
+  }),
+)
+
+t.test('an import warns if the topic replaces its timestamps', (t) =>
+  CommandCluster.run(1, async (cluster) => {
+    await run(cluster, 'topics create t --set message.timestamp.type=LogAppendTime')
+    const { stderr } = await samsa(cluster, ['import', 't', '-'], '{"value":"a","timestamp":5}')
+    t.match(stderr, /replaces the timestamps/)
+    t.notMatch((await run(cluster, 'import t -')).stderr, /warning/)
   }),
 )

@@ -1,10 +1,8 @@
 import { Admin } from '../../../admin/admin.js'
-import type { ClusterClient } from '../../../client/cluster-client.js'
-import { isOtherTopicId, requireKnown } from '../../../client/metadata.js'
-import { isRetriablePartitionError } from '../../../client/retry.js'
 import { IdempotentProducer } from '../../../record-io/write/idempotent-producer.js'
 import type { SendBatch } from '../../../record-io/write/record-import.js'
 import type { CommandContext } from '../../context/command.js'
+import { WriteWatch } from './write-watch.js'
 
 /** The time in ms for which an interrupted command waits for the outcome of the batch in flight. */
 const GRACE_MS = 900
@@ -12,39 +10,38 @@ const GRACE_MS = 900
 /**
  * Runs the write of an import or a resend. Ctrl-C makes it fail, so that it reports the written records.
  *
- * @throws the error of the write, or an error if a topic was recreated meanwhile
+ * @throws the error of the write, or an error if the cluster has lost acknowledged records
  */
 export async function guardedWrite(
   call: CommandContext,
-  topics: readonly string[],
   write: (producer: IdempotentProducer, guard: SendBatch) => Promise<void>,
 ): Promise<void> {
   const { brokers } = await call.kafka()
   const admin = new Admin(() => brokers)
   const producer = await brokers.withFailover(() => IdempotentProducer.create(admin))
-  const before = await topicIds(brokers, topics)
-  await write(producer, interruptible(call))
-  // Every record has been acknowledged, so a cluster that is unavailable now is no failure.
-  const after = await brokers.topics(topics).catch(() => [])
-  const recreated = after.find(({ name, topicId }) => isOtherTopicId(topicId, before.get(name)!))
-  if (recreated === undefined) return
+  const losses: string[] = []
+  const watch = new WriteWatch(brokers, (loss) => losses.push(loss))
+  const unlessInterrupted = interruptible(call)
+  const guard: SendBatch = (topic, send) =>
+    unlessInterrupted(send).then((batch) => {
+      watch.acknowledged(topic, batch)
+      return batch
+    })
+  try {
+    await write(producer, guard)
+  } catch (error) {
+    for (const loss of losses) call.notify(`warning: ${loss}`)
+    throw error
+  }
+  await watch.finish()
+  if (losses.length === 0) return
   throw new Error(
-    `topic ${recreated.name} was deleted and recreated during the write, so it lacks the earlier records: empty it, and repeat the command without --resume`,
+    `${losses.join('; ')}\nTo write every record exactly once, repeat the command for an empty topic, without --resume`,
   )
 }
 
-function topicIds(
-  brokers: ClusterClient,
-  names: readonly string[],
-): Promise<ReadonlyMap<string | null, string>> {
-  return brokers.withFailover(async () => {
-    const topics = await brokers.topics(names)
-    topics.forEach(requireKnown)
-    return new Map(topics.map(({ name, topicId }) => [name, topicId]))
-  }, isRetriablePartitionError)
-}
-
-function interruptible(call: CommandContext): SendBatch {
+/** Returns a function that sends a batch, or throws after Ctrl-C. */
+export function interruptible(call: CommandContext): <T>(send: () => Promise<T>) => Promise<T> {
   let stopCode: number | undefined
   let abandonBatch = (): void => {}
   const interruption = (): Error => {

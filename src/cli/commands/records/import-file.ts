@@ -140,6 +140,12 @@ async function checkFile(context: ImportContext): Promise<CheckedFile> {
         part === 'value' ? valueSubjectAdvice(context, subject) : undefined,
     })),
   ]
+  const isAppendTime = target.configs('message.timestamp.type') === 'LogAppendTime'
+  if (isAppendTime && input.summaries.get(topic)?.hasTimestamps) {
+    warnings.push(
+      `Topic ${topic} replaces the timestamps, because its message.timestamp.type is LogAppendTime`,
+    )
+  }
   return { input, target, written, warnings, serializer, open }
 }
 
@@ -167,8 +173,13 @@ async function runImport(context: ImportContext, checked: CheckedFile): Promise<
   const { call, topic, kafka } = context
   const { input, target } = checked
   const schemaWarnings = await input.registerSchemas(kafka.brokers)
-  if (target.isNew) await createTopic(kafka, topic, target.partitions)
-  await write(context, checked)
+  let { written } = checked
+  if (target.isNew) {
+    await createTopic(kafka, topic, target.partitions)
+    const topicId = kafka.brokers.knownTopicId(topic)
+    written = input.progress(new Map([[topic, { ...target, topicId }]]))
+  }
+  await write(context, { ...checked, written })
   const warnings = [
     ...checked.warnings,
     ...schemaWarnings,
@@ -217,7 +228,7 @@ async function write(
 ): Promise<void> {
   const { call, topic, kafka, progress } = context
   const status = (): string => `imported ${written.total} of ${input.count} records`
-  await guardedWrite(call, [topic], (producer, guard) => {
+  await guardedWrite(call, (producer, guard) => {
     const options: WriteOptions = {
       brokers: kafka.brokers,
       topics: new Map([[topic, target]]),

@@ -3,8 +3,8 @@ import { failureReport, isRejection } from '../../../record-io/write/failure-rep
 import { resumeCommand } from '../../../record-io/write/import-command.js'
 import { UsageError } from '../../parsing/usage.js'
 
-/** The number of leading lines, and a compressed list with one flag for each later line. */
-const TOKEN = /^(\d{1,15})(?:\.([\w-]+))?$/
+/** The number of leading lines, a compressed list with one flag for each later line, and the topic's id. */
+const TOKEN = /^(\d{1,15})(?:\.([\w-]+))?(?:\+([\w-]+))?$/
 /** The flags cover one chunk of the input, which has far fewer lines. */
 const MAX_FLAGS = 2 ** 22
 
@@ -22,6 +22,8 @@ export interface LineBatch {
 export class ProducedLines {
   /** The number of acknowledged records, without those of earlier attempts. */
   count = 0
+  /** The start of the id of the topic that has the written lines. */
+  topicId: string | undefined
   /** The number of leading lines that are all written. */
   #prefix = 0
   readonly #later = new Set<number>()
@@ -35,9 +37,10 @@ export class ProducedLines {
     token: string | undefined,
   ) {
     if (token === undefined) return
-    const [, prefix, later] = TOKEN.exec(token) ?? []
+    const [, prefix, later, topicId] = TOKEN.exec(token) ?? []
     if (prefix === undefined) throw invalidToken()
     this.#prefix = Number(prefix)
+    this.topicId = topicId
     const flags = later === undefined ? [] : flagsOf(later)
     for (const [i, flag] of flags.entries()) if (flag) this.#later.add(this.#prefix + i)
   }
@@ -58,8 +61,10 @@ export class ProducedLines {
     return line < this.#prefix || this.#later.has(line)
   }
 
-  /** Records the outcome of sending a batch. */
-  async track<T>(batch: LineBatch, sending: Promise<T>): Promise<T> {
+  /** Records the outcome of a batch. If `send` throws immediately, nothing has been sent. */
+  async track<T>(batch: LineBatch, send: () => Promise<T>): Promise<T> {
+    this.#inFlight = undefined
+    const sending = send()
     this.#inFlight = batch
     const result = await sending
     this.#inFlight = undefined
@@ -93,10 +98,11 @@ export class ProducedLines {
 
   #token(moreLines: readonly number[]): string {
     const later = [...this.#later, ...moreLines].map((line) => line - this.#prefix)
-    if (later.length === 0) return `${this.#prefix}`
+    const id = this.topicId === undefined ? '' : `+${this.topicId}`
+    if (later.length === 0) return `${this.#prefix}${id}`
     const flags = Buffer.alloc(1 + later.reduce((a, b) => Math.max(a, b)))
     for (const index of later) flags[index] = 1
-    return `${this.#prefix}.${deflateRawSync(flags).toString('base64url')}`
+    return `${this.#prefix}.${deflateRawSync(flags).toString('base64url')}${id}`
   }
 }
 

@@ -1,12 +1,15 @@
 import { isUtf8 } from 'node:buffer'
+import { knownTopic } from '../../../client/metadata.js'
+import { namedPathType } from '../../../env/disk/host-files.js'
 import { KafkaOperations } from '../../../operations/kafka-operations.js'
 import type { Operations } from '../../../operations/operations.js'
-import { ErrorCode } from '../../../protocol/errors.js'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
 import {
   InvalidValueError,
   schemaSerializer,
 } from '../../../record-io/schemas/schema-serializer.js'
 import type { RecordSeed } from '../../../record-io/values/record-seed.js'
+import { recreatedTargetError, shortId } from '../../../record-io/write/write-progress.js'
 import { isPlainValue } from '../../../schema-registry/decoding/framing.js'
 import { addToMessage } from '../../../util/error-message.js'
 import { counted } from '../../../util/format.js'
@@ -15,11 +18,14 @@ import { ControlApiError } from '../../context/control-client.js'
 import { openSchemaStore, type SchemaStore } from '../../context/schema-store.js'
 import { parseKeyValue, UsageError } from '../../parsing/usage.js'
 import { cell } from '../../terminal/table.js'
+import { errorLine } from '../../terminal/terminal.js'
 import { notifyRepeated } from '../common/common-options.js'
+import { interruptible } from './guarded-write.js'
 import { ProducedLines } from './produced-lines.js'
 import { inputBatches, lineSplitter } from './record-input.js'
 import { notifyKcatPartitioner } from './spelling-notices.js'
 import { plainValueWarnings } from './subject-warning.js'
+import { WriteWatch } from './write-watch.js'
 
 const PARTS = ['key', 'value'] as const
 /** Maximum number of partitions that the confirmation lists. */
@@ -40,12 +46,26 @@ class ReportingProducer {
   #createdTopic = false
   /** By partition. The control API reports no offsets. */
   readonly #ranges = new Map<number, WrittenRange>()
+  readonly #watch: WriteWatch | undefined
+  /** Ctrl-C is a usual way to end stdin, so only the write of a file reports it. */
+  readonly #unlessInterrupted: ReturnType<typeof interruptible> = (send) => send()
 
   constructor(
+    call: CommandContext,
     private readonly operations: Operations,
     private readonly topic: string,
     private readonly written: ProducedLines,
-  ) {}
+  ) {
+    if (!(operations instanceof KafkaOperations)) return
+    const warn = (loss: string): void => call.printStderr(errorLine(`warning: ${loss}`))
+    this.#watch = new WriteWatch(operations.brokers, warn)
+    const file = call.value('file')
+    if (file && namedPathType(file) === 'file') this.#unlessInterrupted = interruptible(call)
+  }
+
+  async finish(): Promise<void> {
+    await this.#watch?.finish()
+  }
 
   /** @param lines the number of each record in the input */
   async write(records: readonly RecordSeed[], lines: readonly number[]): Promise<void> {
@@ -72,9 +92,16 @@ class ReportingProducer {
     records: readonly RecordSeed[],
     lines: readonly number[],
   ): Promise<void> {
-    const batches = await kafka.produceBatches(this.topic, records, (partition, batch, send) => {
-      const target = `${this.topic}-${partition}`
-      return this.written.track({ target, lines: batch.map(({ index }) => lines[index]!) }, send())
+    const { topic, written } = this
+    const batches = await kafka.produceBatches(topic, records, async (partition, batch, send) => {
+      written.topicId ??= shortId(kafka.brokers.knownTopicId(topic))
+      const own = {
+        target: `${topic}-${partition}`,
+        lines: batch.map(({ index }) => lines[index]!),
+      }
+      const produced = await written.track(own, () => this.#unlessInterrupted(send))
+      this.#watch!.acknowledged(topic, produced)
+      return produced
     })
     for (const { partition, offset, count } of batches) {
       const firstOffset = this.#ranges.get(partition)?.firstOffset ?? offset
@@ -174,7 +201,8 @@ async function produce(
   }
   const unit = values.length > 0 ? 'value' : 'line'
   const written = new ProducedLines(unit, call.value('resume'))
-  const producer = new ReportingProducer(await call.operations(), topic!, written)
+  if (written.topicId !== undefined) await requireSameTarget(call, written.topicId)
+  const producer = new ReportingProducer(call, await call.operations(), topic!, written)
   let hasPlainValues = false
   let lineCount = 0
   for await (const batch of inputBatches(call)) {
@@ -197,10 +225,23 @@ async function produce(
     )
     hasPlainValues ||= records.some(isPlainValue)
   }
+  await producer.finish()
   if (written.exceeds(lineCount)) throw new Error('the resume token belongs to a longer input')
   const warnings = hasPlainValues ? await plainValueWarnings(call, topic!) : []
   for (const warning of warnings) call.notify(`warning: ${warning}`)
   return producer
+}
+
+async function requireSameTarget(call: CommandContext, expectedId: string): Promise<void> {
+  const topic = call.args[0]!
+  try {
+    const { topicId } = await knownTopic((await call.kafka()).brokers, topic)
+    if (shortId(topicId) === expectedId) return
+  } catch (error) {
+    if (!(error instanceof KafkaError)) throw error
+    if (error.code !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) throw error
+  }
+  throw recreatedTargetError(topic)
 }
 
 /** rpk and kafkactl write NAME:TEXT. An equals sign takes precedence, because a name can contain a colon. */

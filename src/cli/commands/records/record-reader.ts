@@ -2,7 +2,6 @@
 
 import type { RecordQuery } from '../../../admin/views.js'
 import type { TopicReader } from '../../../client/consumer/topic-reader.js'
-import { TopicGoneError } from '../../../client/metadata.js'
 import { MAX_RECORDS } from '../../../harness/control/models.js'
 import { DEFAULT_MAX_RECORDS } from '../../../operations/models.js'
 import { groupBy } from '../../../util/group-by.js'
@@ -232,21 +231,20 @@ async function scan(reading: Reading): Promise<boolean> {
 }
 
 async function printRanges(
-  { selector, follows, isUnlimited }: Reading,
+  { selector, isUnlimited }: Reading,
   { reader, ranges }: TopicRanges,
   output: LimitedOutput,
   last: number | undefined,
 ): Promise<void> {
   if (last !== undefined) return output.print(await lastRecords(reader, ranges, selector, last))
   await output.print([])
-  const reportsTruncation = !follows && !isUnlimited
   for (const range of ranges) {
-    if (reportsTruncation ? output.isTruncated : output.isFull) return
+    // Only `samsa records` reports whether a limit has left records out.
+    if (isUnlimited ? output.isFull : output.isTruncated) return
     await output.printRange(reader, range)
   }
 }
 
-/** Prints the existing records in the order of a bounded read, and then the new ones. */
 async function printAndFollow(
   reading: Reading,
   output: LimitedOutput,
@@ -254,16 +252,8 @@ async function printAndFollow(
 ): Promise<void> {
   const { followTopic } = await import('./follow-topic.js')
   const { reader, ranges } = await openRanges(reading)
-  try {
-    await printRanges(reading, { reader, ranges }, output, last)
-  } catch (error) {
-    // The consumer reports the recreation, and starts again.
-    if (!(error instanceof TopicGoneError && (await reader.awaitRecreation()))) throw error
-  }
-  const starts = new Map(
-    ranges.map((each) => [each.partition, BigInt(Math.max(each.from, each.to))]),
-  )
-  await followTopic(reader, starts, output)
+  await output.print(await lastRecords(reader, ranges, reading.selector, last ?? 0))
+  await followTopic(reader, ranges, output, last !== undefined)
 }
 
 async function printAsGroup(reading: Reading, output: LimitedOutput): Promise<void> {

@@ -42,10 +42,7 @@ export async function resendRecords(call: CommandContext): Promise<CommandOutput
   const { targets } = plan
   const isDryRun = call.has('dry-run')
   if (!isDryRun) {
-    const topics = targets.map(({ topic }) => topic)
-    await guardedWrite(call, topics, (producer, guard) =>
-      plan.write(producer, resumeCommand, guard),
-    )
+    await guardedWrite(call, (producer, guard) => plan.write(producer, resumeCommand, guard))
   }
   const total = targets.reduce((sum, { count }) => sum + count, 0)
   const verb = isDryRun ? 'would resend' : 'resent'
@@ -83,20 +80,21 @@ async function openSource(
   const reader = await openReader(call, range, { warn })
   const ranges = await resolveRanges(reader, range)
   const selection = selectionOf(call.value('resume'))
-  if (selection === undefined) {
+  if (!selection?.isFixed) {
     for (const stop of openTransactionsIn(ranges)) warn(`The selection from ${stop}`)
     if (call.has('resume') && canSelectionMove(call, range)) {
       warn(
         'The resume token does not list the offsets of the first attempt. If the options now select other records, some of that attempt are not resent',
       )
     }
-    return { reader, ranges }
+    if (selection === undefined || canStartMove(range)) return { reader, ranges }
   }
   const { from } = range
   const firstOffset = 'offset' in from ? from.offset : 0
+  // The reader reports the offsets that have been deleted since the first attempt.
   const fixed = ranges.flatMap((each) => {
-    const selected = selection.find(({ partition }) => partition === each.partition)
-    if (selected === undefined) return []
+    const selected = selection.ranges.find(({ partition }) => partition === each.partition)
+    if (selected === undefined) return selection.isFixed ? [] : each
     return {
       ...each,
       from: Math.max(selected.from, firstOffset),

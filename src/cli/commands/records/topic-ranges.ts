@@ -79,10 +79,13 @@ export async function resolveRanges(
   const limits = await resolve(until)
   const shiftLimits = shift < 0 ? await resolve(FIRST) : ends
   const clamp = shift < 0 ? Math.max : Math.min
+  // The read reports a specified offset that has been deleted. 0 usually just means the beginning.
+  const givenOffset = 'offset' in from && from.offset > 0 ? from.offset : Number.POSITIVE_INFINITY
   await reader.requireSameTopic()
   return reader.partitions.map((partition) => {
     const at = (offsets: Offsets): number => offsetIn(offsets, topic, partition)
-    const start = shift === 0 ? at(starts) : clamp(at(starts) + shift, at(shiftLimits))
+    const start =
+      shift === 0 ? Math.min(at(starts), givenOffset) : clamp(at(starts) + shift, at(shiftLimits))
     const limit = Math.min(at(limits), at(ends))
     const to = Math.min(limit, at(stableEnds))
     return { topic, partition, from: start, to, hasOpenTransaction: Math.max(start, to) < limit }

@@ -22,6 +22,7 @@ export const transferCommands: readonly CommandForm[] = [
     options: {
       partition: { value: 'N', help: 'Export only this partition' },
       from: fromOption,
+      until: { value: 'PLACE', help: 'Stop before this offset or time' },
       max: { value: 'N', help: 'Maximum records in total (default: unlimited)' },
       last: { value: 'N', help: 'Export only the newest N matching records' },
       uncommitted: recordOptions.uncommitted!,
