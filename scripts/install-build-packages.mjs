@@ -14,13 +14,12 @@ import {
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
-/** The development dependencies that no build uses. */
+/** The development dependencies that no build uses. kafkajs fills the code cache of the executable. */
 const TEST_TOOLS = [
   '@biomejs/biome',
   'axe-core',
   'c8',
   'fast-check',
-  'kafkajs',
   'playwright-core',
   'tap',
   'tap-parser',
