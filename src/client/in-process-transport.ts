@@ -86,7 +86,7 @@ export class InProcessTransport implements NodeClient {
     const reply = await this.#options.dispatcher().dispatch(frame, peer)
     if (!reply.close || reply.frame.length > 0) listener.responded(peer, reply.frame)
     reply.release?.()
-    if (reply.reason !== undefined) listener.refused(peer, reply.reason)
+    if (reply.reason !== undefined) listener.refused(peer, reply.reason, undefined, reply.code)
     listener.closed(peer)
     endPeer(peer)
   }

@@ -1,5 +1,6 @@
 // Finds the names by which a schema refers to other files. An invalid schema has none: the registry
 // reports its error.
+import { parseJson, printJson } from '../util/json.js'
 import type { SchemaType } from './model.js'
 
 const AVRO_UNNAMED = /^(null|boolean|int|long|float|double|bytes|string|array|map)$/
@@ -8,7 +9,7 @@ const AVRO_NAMED = /^(record|error|enum|fixed)$/
 /** Returns Protobuf import paths, `$ref` URIs, or the full names of undefined Avro types. */
 export async function importsOf(type: SchemaType, text: string): Promise<readonly string[]> {
   if (type === 'PROTOBUF') return protobufImports(text)
-  if (type === 'JSON') return [...new Set(jsonReferences(jsonOf(text)))]
+  if (type === 'JSON') return jsonImports(jsonOf(text))
   const names: AvroNames = { defined: new Set(), used: new Set() }
   collectAvroNames(jsonOf(text), '', names)
   return [...names.used].filter((name) => !names.defined.has(name))
@@ -21,7 +22,7 @@ export function topLevelAvroNames(text: string): readonly string[] {
 
 function jsonOf(text: string): unknown {
   try {
-    return JSON.parse(text)
+    return JSON.parse(printJson(parseJson(text, { allowComments: true })))
   } catch {
     return undefined
   }
@@ -39,6 +40,11 @@ async function protobufImports(text: string): Promise<readonly string[]> {
     if (error instanceof SyntaxError) return []
     throw error
   }
+}
+
+function jsonImports(root: unknown): string[] {
+  const ownId = isObject(root) ? root.$id : undefined
+  return [...new Set(jsonReferences(root))].filter((uri) => uri !== ownId)
 }
 
 function jsonReferences(node: unknown): string[] {

@@ -37,8 +37,10 @@ export function optionWarnings(options: StartOptions): readonly string[] {
   const plain = withIntegerLimits(options)
   return [
     ...DATA_OPTIONS.map((name) => schemaError(plain, name)),
-    // The control port satisfies a request for any free port.
-    consolePort === 0 ? undefined : findConflict({ controlPort, consolePort }),
+    // The control port satisfies a request for any free port, or for itself.
+    consolePort === 0 || consolePort === controlPort
+      ? undefined
+      : findConflict({ controlPort, consolePort }),
   ].filter((warning) => warning !== undefined)
 }
 

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { Ajv } from 'ajv'
 import t, { type Test } from 'tap'
 import { parse } from 'yaml'
+import { optionWarnings } from '../../../src/harness/options/check-options.js'
 import { profileIn } from '../../../src/harness/options/profiles.js'
 import { forTests } from '../../../src/harness/project/project.js'
 import { loadProject } from '../../../src/harness/project/project-file.js'
@@ -182,6 +183,7 @@ t.test('valid options cause no warning', async (t) => {
     config: { 'num.partitions': 2 },
   }
   t.strictSame(await warningsOf(startBroker, options), [])
+  t.strictSame(optionWarnings({ controlPort: 9644, consolePort: 9644 }), [])
 })
 
 async function warningsOf(
