@@ -85,11 +85,17 @@ async function runTest(
     }),
   )
   const wasUsed = hasClients()
+  const hasExited = typeof status === 'number'
   // An interrupted command gets a report too, because it explains a test that hangs.
-  if (status !== 0) printStderr(`samsa report\n${await brokers.report()}`)
-  if (!wasUsed) {
+  if (status !== 0 && (wasUsed || hasExited)) printStderr(`samsa report\n${await brokers.report()}`)
+  if (status !== 0 && process.env.KAFKA_CREATE_TOPICS && !args.broker.container) {
     printWarning(
-      `no Kafka client connected to ${brokers.bootstrapServers}. The command got this address in KAFKA_BOOTSTRAP_SERVERS. If it reads another variable, pass --bootstrap-env NAME; if its address is fixed, pass --port N`,
+      'KAFKA_CREATE_TOPICS was ignored: pass --container, or create the topics with --seed',
+    )
+  }
+  if (!wasUsed && hasExited) {
+    printWarning(
+      `no Kafka client connected to ${brokers.bootstrapServers}. The command got this address in KAFKA_BOOTSTRAP_SERVERS. If it reads another variable, pass --bootstrap-env NAME; if its address is fixed, pass --port N. Its results may also be cached, as those of go test are without -count=1`,
     )
   }
   if (status === 0 && args.broker.failOnWarnings) await scope.end()

@@ -3,11 +3,15 @@ import { once } from 'node:events'
 import { constants } from 'node:os'
 import { basename, delimiter, extname, resolve } from 'node:path'
 import { namedPathType } from '../disk/host-files.js'
+import { randomUuid, systemRandom } from '../random.js'
 import type { Clock } from '../time/clock.js'
+import { terminateLeftovers } from './leftover-processes.js'
 import { type ProcessTreeOptions, shellLine, startWindowsWatchdog } from './process-tree.js'
 import { SignalRelay } from './signal-relay.js'
 
 const IS_WINDOWS = process.platform === 'win32'
+/** Identifies the descendants of one command. */
+const RUN_VARIABLE = 'SAMSA_EXEC_ID'
 const WINDOWS_EXTENSIONS = ['.com', '.exe', '.bat', '.cmd']
 /** The signals that end a process without a core dump, and that Node leaves at their default. */
 const RAISED_SIGNALS: readonly NodeJS.Signals[] = ['SIGHUP', 'SIGINT', 'SIGKILL', 'SIGTERM']
@@ -40,7 +44,9 @@ export class SpawnError extends Error {
 
   constructor(program: string, cause: NodeJS.ErrnoException) {
     const reasons: Record<string, string> = {
-      ENOENT: 'command not found',
+      ENOENT: /[ =]/.test(program)
+        ? `command not found; for shell syntax, use ${IS_WINDOWS ? 'cmd /c' : 'sh -c'}`
+        : 'command not found',
       EACCES: 'permission denied',
     }
     super(`cannot run ${program}: ${reasons[cause.code ?? ''] ?? cause.message}`, { cause })
@@ -56,11 +62,16 @@ export async function runInForeground(
   [program = '', ...args]: readonly string[],
   { environment, clock, stopRequested }: ForegroundOptions,
 ): Promise<ExitStatus> {
+  const runId = randomUuid(systemRandom)
   const relay = new SignalRelay(clock)
   let releaseWatchdog: (() => Promise<unknown>) | undefined
   try {
     const startedMs = clock.now()
-    const child = spawnProgram(program, args, mergeEnvironment(environment))
+    const child = spawnProgram(
+      program,
+      args,
+      mergeEnvironment({ ...environment, [RUN_VARIABLE]: runId }),
+    )
     await once(child, 'spawn')
     // A signal can be denied, as for sudo. The command then still runs.
     child.on('error', () => {})
@@ -74,6 +85,8 @@ export async function runInForeground(
     throw new SpawnError(program, error as Error)
   } finally {
     await Promise.all([relay.close(), releaseWatchdog?.()])
+    // npm and make do not pass a signal on to all their descendants.
+    if (relay.wasInterrupted) terminateLeftovers(`${RUN_VARIABLE}=${runId}`)
   }
 }
 

@@ -40,6 +40,8 @@ class GroupProbe {
  */
 export class SignalRelay {
   target: ChildProcess | undefined
+  /** Whether a signal has requested the end of the child. */
+  wasInterrupted = false
   #probe = HAS_SIGNALS ? new GroupProbe() : undefined
   #pending = Promise.resolve()
   /** The time at which the whole group last received each signal. */
@@ -48,6 +50,7 @@ export class SignalRelay {
   constructor(private readonly clock: Clock) {
     for (const name of HAS_SIGNALS ? POSIX_SIGNALS : CONSOLE_SIGNALS) {
       process.on(name, () => {
+        this.wasInterrupted ||= !name.startsWith('SIGUSR')
         this.#pending = this.#pending.then(() => this.#forward(name))
       })
     }

@@ -62,7 +62,7 @@ function emptyGroup({ group, traffic }: DiagnosisContext): readonly Finding[] {
   if (last === undefined) return [finding('no-members', state)]
   const [leave] = last.api === 'LeaveGroup' ? groupExchanges([last], groupId) : []
   const reason = leave?.api === 'LeaveGroup' && leave.request.members[0]?.reason
-  const text = `${state} Its last captured request was ${last.api} from ${last.clientId}, ${ago(traffic, last)}${reason ? `: “${reason}”` : ''}.`
+  const text = `${state} Its last captured request was ${last.api} from ${last.clientId || 'a client without an id'}, ${ago(traffic, last)}${reason ? `: “${reason}”` : ''}.`
   return [finding('no-members', text, { exchange: last.number })]
 }
 

@@ -210,6 +210,26 @@ t.test('after kill -9, the command and its descendants are gone', async (t) => {
   await until(() => !pids.some(isAlive), 'the processes to exit')
 })
 
+t.test('a stop signal leaves only daemons', skipUnlessLinux('needs /proc'), async (t) => {
+  const job = await startJob(
+    t,
+    `const sleep = (detached) => require('child_process').spawn('sleep', ['90'], { detached, stdio: 'ignore' }).pid
+    console.log(sleep(false) + ' ' + sleep(true))`,
+  )
+  const [descendant, daemon] = job.output.split(' ').map(Number)
+  t.teardown(() => process.kill(daemon!))
+  process.kill(job.pid, 'SIGTERM')
+  await job.ended
+  await until(() => !isAlive(descendant!), 'the descendant to exit')
+  t.ok(isAlive(daemon!))
+})
+
+t.test('a failure names ignored topics and shell syntax', async (t) => {
+  const env = { ...process.env, KAFKA_CREATE_TOPICS: 'a:1:1' }
+  t.match((await exec(['false'], { env })).stderr, /KAFKA_CREATE_TOPICS was ignored/)
+  t.match((await exec(['npm test'])).stderr, /for shell syntax, use sh -c/)
+})
+
 t.test('--exit-with-parent terminates the command', async (t) => {
   const job = await startJob(
     t,
