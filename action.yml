@@ -58,8 +58,7 @@ runs:
       run: |
         samsa="$RUNNER_TEMP/samsa/node_modules/.bin/samsa"
         log="$RUNNER_TEMP/samsa.log"
-        # The result contains the console token. Only the owner can read a file from mktemp.
-        result=$(mktemp "$RUNNER_TEMP/samsa-start.XXXXXX")
+        # The log can contain the console token.
         rm -f "$log"
         (umask 077 && : > "$log")
         if [[ -z $PROFILE$PROJECT${SAMSA_PROFILE-} ]]; then PROFILE="test"; fi
@@ -67,13 +66,15 @@ runs:
         # shellcheck disable=SC2086
         nohup "$samsa" start --json --memory --port "$PORT" --control-port "$CONTROL_PORT" \
           ${PROJECT:+--project "$PROJECT"} ${PROFILE:+--profile "$PROFILE"} ${SEED:+--seed "$SEED"} \
-          $ARGUMENTS > "$result" 2> "$log" &
+          $ARGUMENTS > "$log" 2>&1 &
         echo "SAMSA_PID=$!" >> "$GITHUB_ENV"
-        while [[ ! -s $result ]] && kill -0 $! 2> /dev/null; do sleep 0.1; done
-        node - "$result" << 'END' || { cat "$log"; exit 1; }
-        const { appendFileSync, readFileSync } = require('node:fs')
-        const result = JSON.parse(readFileSync(process.argv[2], 'utf8') || '{}')
-        if (result.status !== 'ready') process.exit(1)
+        until ready=$(grep -a -m 1 '^{.*"bootstrapServers":' "$log"); do
+          kill -0 $! 2> /dev/null || { cat "$log"; exit 1; }
+          sleep 0.1
+        done
+        READY=$ready node - << 'END'
+        const { appendFileSync } = require('node:fs')
+        const result = JSON.parse(process.env.READY)
         const { GITHUB_ENV, GITHUB_OUTPUT } = process.env
         appendFileSync(GITHUB_ENV, `SAMSA_CONTROL_URL=${result.controlUrl}\n`)
         appendFileSync(GITHUB_OUTPUT, `control-url=${result.controlUrl}\n`)

@@ -89,12 +89,13 @@ func launch(options []string) (*process, error) {
 func (p *process) awaitReady(output io.Reader) (*startResult, error) {
 	lines := bufio.NewReader(output)
 	var result startResult
-	for result.Status == "" {
+	for result.Status == "" || result.Version == "" {
 		line, err := lines.ReadBytes('\n')
 		if err != nil {
 			return nil, p.explainExit()
 		}
 		// A wrapper script can print other lines first.
+		result = startResult{}
 		_ = json.Unmarshal(line, &result)
 	}
 	if err := checkVersion(p.command.Path, result.Version); err != nil {

@@ -36,11 +36,9 @@ class BrokerProcess:
 
     def wait_until_ready(self) -> dict[str, Any]:
         """Returns the fields of the line that ``samsa start --json`` prints."""
-        # A wrapper script can print other lines first.
-        line = next((each for each in self._output if each.startswith(b"{")), None)
-        if line is None:
+        result = next(filter(None, map(_parse_result, self._output)), None)
+        if result is None:
             raise self._explain_exit()
-        result: dict[str, Any] = json.loads(line)
         _check_version(self._executable, result["version"])
         if result["status"] != "ready":
             raise SamsaError(f"samsa exited with code {self._child.wait()} during startup: {result['message']}")
@@ -70,6 +68,15 @@ class BrokerProcess:
             self._child.kill()
             self._child.wait()
         self._output.close()
+
+
+def _parse_result(line: bytes) -> dict[str, Any] | None:
+    """Returns None for other output, which a wrapper script or a preloaded module can print first."""
+    try:
+        fields = json.loads(line)
+    except ValueError:
+        return None
+    return fields if isinstance(fields, dict) and "status" in fields and "version" in fields else None
 
 
 def find_executable() -> str:

@@ -90,6 +90,16 @@ def test_an_older_executable_is_rejected(tmp_path, monkeypatch):
         Samsa()
 
 
+def test_the_output_of_a_wrapper_is_skipped(tmp_path, monkeypatch):
+    wrapper = tmp_path / "samsa"
+    preamble = """#!/bin/sh\necho '{ text }'\necho '{"status":"info"}'\n"""
+    wrapper.write_text(f'{preamble}exec "{_process.find_executable()}" "$@"\n')
+    wrapper.chmod(0o755)
+    monkeypatch.setattr(_process, "find_executable", lambda: str(wrapper))
+    with Samsa() as broker:
+        assert broker.call("GET", "/health")["bootstrapServers"] == broker.bootstrap_servers
+
+
 def test_a_failed_start_has_its_cause():
     with pytest.raises(SamsaError, match="code 1 during startup: fehlt-ä.yaml: no such file in "):
         Samsa(project="fehlt-ä.yaml")

@@ -35,7 +35,11 @@ t.test('the action starts a broker that the next steps find', async (t) => {
   const directory = temporaryDirectory(t)
   const bin = join(directory, 'samsa/node_modules/.bin')
   mkdirSync(bin, { recursive: true })
-  writeFileSync(join(bin, 'samsa'), `#!/bin/sh\nexec '${process.execPath}' '${MAIN}' "$@"\n`)
+  // A module in the job's NODE_OPTIONS can print before the broker does.
+  writeFileSync(
+    join(bin, 'samsa'),
+    `#!/bin/sh\necho preloaded\nexec '${process.execPath}' '${MAIN}' "$@"\n`,
+  )
   chmodSync(join(bin, 'samsa'), 0o755)
   const seed = join(directory, 'seed.yaml')
   writeFileSync(seed, 'topics: { orders: }')
@@ -73,6 +77,7 @@ t.test('the action starts a broker that the next steps find', async (t) => {
   const found = assignments(output!)
   t.strictSame(Object.keys(found).sort(), Object.keys(outputs).sort())
   t.equal(found['control-url'], SAMSA_CONTROL_URL)
+  t.ok(readFileSync(join(directory, 'samsa.log'), 'utf8').includes(SAMSA_CONTROL_URL!))
   t.equal((await fetch(`${found['schema-registry-url']}/subjects`)).status, 200)
   const port = Number(found['bootstrap-servers']!.split(':').at(-1))
   const { topics } = await request(port, ApiKey.Metadata, 9, {

@@ -106,13 +106,21 @@ final class BrokerProcess {
   /** Returns the fields of the line that {@code samsa start --json} prints. */
   private Map<String, Object> awaitReady(String executable) throws IOException {
     BufferedReader output = process.inputReader(StandardCharsets.UTF_8);
-    // A wrapper script can print other lines first.
-    String line = output.lines().filter(each -> each.startsWith("{")).findFirst().orElse(null);
+    String line = output.lines().filter(BrokerProcess::isResult).findFirst().orElse(null);
     if (line == null) throw explainExit(executable);
     Map<String, Object> result = Json.object(Json.read(line));
     VersionCheck.require(executable, (String) result.get("version"));
     if ("ready".equals(result.get("status"))) return result;
     throw new SamsaException("Cannot start samsa: " + result.get("message"));
+  }
+
+  /** Returns false for other output, which a wrapper script or a preloaded module can print first. */
+  private static boolean isResult(String line) {
+    try {
+      return Json.read(line) instanceof Map<?, ?> map && map.containsKey("status") && map.containsKey("version");
+    } catch (IllegalArgumentException e) {
+      return false;
+    }
   }
 
   /** Explains an exit without a result: the executable predates {@code --json}, cannot run, or has crashed. */

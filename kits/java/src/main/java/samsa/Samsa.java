@@ -59,6 +59,8 @@ public final class Samsa
   private boolean isStartedByCaller;
   /** Whether the caller has stopped the broker, which then does not start on use. */
   private boolean isClosed;
+  /** Whether other extensions are still cleaning up after the class. Their use must not start another broker. */
+  private volatile boolean isClassEnding;
   /** The path of an isolated broker in its host's control API. */
   private String isolatedPath;
   private Reset resetMode = Reset.ALL;
@@ -224,8 +226,21 @@ public final class Samsa
   @Override
   public synchronized void afterAll(ExtensionContext context) {
     if (isIsolated) return;
-    if (--users == 0 && !isStartedByCaller) stop();
+    if (--users == 0 && !isStartedByCaller) {
+      isClassEnding = process != null;
+      storeOf(context).put(ClassEnd.class, new ClassEnd());
+      stop();
+    }
     endScope(context);
+  }
+
+  /** A value that JUnit closes after the last callback of a class. Before 5.13, it ignores AutoCloseable. */
+  @SuppressWarnings("deprecation")
+  private final class ClassEnd implements Store.CloseableResource, AutoCloseable {
+    @Override
+    public void close() {
+      isClassEnding = false;
+    }
   }
 
   private void endScope(ExtensionContext context) {
@@ -331,7 +346,7 @@ public final class Samsa
 
   /** Spring can read the address before JUnit calls the extension, and would replace null with its own. */
   private synchronized void ensureStarted() {
-    if (!isIsolated && !isClosed) startIfStopped();
+    if (!isIsolated && !isClosed && !isClassEnding) startIfStopped();
     if (bootstrapServers != null) return;
     throw new IllegalStateException(
         "An isolated broker starts with its test. Use it in @BeforeEach or later, or call start()");

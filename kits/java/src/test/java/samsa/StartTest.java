@@ -1,6 +1,7 @@
 package samsa;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,8 +11,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
@@ -44,6 +47,26 @@ class StartTest {
   void theFirstUseStartsTheBrokerOfTheClass() {
     assertEquals(List.of(), failuresOf(UsedEarly.class));
     assertNull(UsedEarly.samsa.run());
+  }
+
+  static class UsedLate {
+    @RegisterExtension @Order(2) static final Samsa samsa = new Samsa();
+    @RegisterExtension @Order(1) static final AfterAllCallback application = context -> samsa.bootstrapServers();
+
+    @Test
+    void isRunning() {
+      assertNotNull(samsa.run());
+    }
+  }
+
+  @Test
+  void theCleanupOfAnotherExtensionStartsNoBroker() {
+    assertEquals(List.of(), failuresOf(UsedLate.class));
+    try (Samsa samsa = UsedLate.samsa) {
+      assertNull(samsa.run());
+      samsa.bootstrapServers();
+      assertNotNull(samsa.run(), "the next class that shares the field can use it early");
+    }
   }
 
   static class Started {
@@ -87,6 +110,25 @@ class StartTest {
     var error = assertThrows(SamsaException.class, new Samsa("--project", "missing.yaml")::start);
     String cause = "missing.yaml: no such file in " + Path.of("").toAbsolutePath();
     assertEquals("Cannot start samsa: " + cause, error.getMessage());
+  }
+
+  @Test
+  void theOutputOfAWrapperIsSkipped(@TempDir Path folder) throws IOException {
+    String text =
+        """
+        #!/bin/sh
+        echo '{ text }'
+        echo '{"status":"info"}'
+        exec '%s' "$@"
+        """;
+    Path script = Files.writeString(folder.resolve("samsa"), text.formatted(Executable.find()));
+    assertTrue(script.toFile().setExecutable(true));
+    System.setProperty("samsa.executable", script.toString());
+    try (Samsa samsa = new Samsa().start()) {
+      assertEquals(samsa.call("GET", "/health", null).get("bootstrapServers"), samsa.bootstrapServers());
+    } finally {
+      System.clearProperty("samsa.executable");
+    }
   }
 
   @Test
