@@ -24,16 +24,12 @@ const namesIn = (path: string): readonly string[] =>
   (new NodeDisk().list(path) ?? []).map(({ name }) => name)
 
 /**
- * Checks the data directory, runs a start, and then hides a new directory from git.
+ * Checks the data directory before a start, and hides a new one from git.
  * @throws Error with a user-facing message
  */
-export async function withProjectData<T>(
-  args: StartArguments,
-  logger: Logger,
-  start: () => Promise<T>,
-): Promise<T> {
+export function prepareProjectData(args: StartArguments, logger: Logger): void {
   const { project, memory, container, configFile } = args
-  if (project?.file === undefined || memory || container || configFile !== undefined) return start()
+  if (project?.file === undefined || memory || container || configFile !== undefined) return
   const path = dataDirectoryOf(args)
   const isNew = namedPathType(path) === undefined
   const isDefault = args.directory === undefined
@@ -45,11 +41,7 @@ export async function withProjectData<T>(
     )
   }
   if (!project.hasFlags) requireSameNodes(args)
-  try {
-    return await start()
-  } finally {
-    if (isNew || isDefault) hideFromGit(path)
-  }
+  if (isNew || isDefault) hideFromGit(path)
 }
 
 /** @throws Error if the data directory does not fit the project's numbers of brokers and controllers */
@@ -79,11 +71,10 @@ export function requireSameNodes(args: StartArguments): void {
 
 /** The directory can hold keys and passwords. */
 function hideFromGit(path: string): void {
-  if (namedPathType(path) === undefined) return
   try {
     writeNewFile(`${path}/.gitignore`, '*\n')
   } catch {
-    // The file exists, or the start has failed because the directory is not writable.
+    // The file exists, or the start will report that the directory is not writable.
   }
 }
 
@@ -95,7 +86,8 @@ export function requireOnlyData(path: string, { directory, digests }: BrokerProj
   const own = [...Object.keys(digests), directory].find((each) => contains(path, each))
   if (own !== undefined)
     throw new Error(`--fresh cannot rename ${path}, because it contains ${own}. ${advice}`)
-  if (names.some((name) => name === META_PROPERTIES_FILE || NODE_DIRECTORY.test(name))) return
+  const ownNames = [META_PROPERTIES_FILE, `${METADATA_TOPIC}-0`]
+  if (names.some((name) => ownNames.includes(name) || NODE_DIRECTORY.test(name))) return
   throw new Error(`--fresh cannot rename ${path}, because it is not a data directory. ${advice}`)
 }
 

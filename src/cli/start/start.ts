@@ -17,6 +17,7 @@ import type { BrokerSecurity } from '../../harness/nodes/security/broker-securit
 import { isStrict } from '../../harness/options/profiles.js'
 import type { BrokerOptions, ClusterOptions } from '../../harness/options/start-options.js'
 import type { LoadedSeed } from '../../harness/seed/loaded-seed.js'
+import { trackRetention } from '../../harness/seed/retention-change.js'
 import { SeedComparison } from '../../harness/seed/seed-comparison.js'
 import { loadTrackedSeed } from '../../harness/seed/seed-file.js'
 import {
@@ -56,7 +57,7 @@ import {
 } from './options/container.js'
 import { OwnRecord } from './own-record.js'
 import { type NodeListeners, startPlainBroker, startPlainController } from './plain-node.js'
-import { withProjectData } from './project-data.js'
+import { prepareProjectData } from './project-data.js'
 import type { SecuredStartOptions } from './security/start-secured.js'
 import { welcome } from './welcome.js'
 
@@ -128,11 +129,10 @@ export async function startAndPublish(
   const loaded = { ...args, seeds: tracked ?? args.seeds }
   let started: StartResult | undefined
   try {
-    started = await withProjectData(args, logger, () =>
-      args.brokers === undefined
-        ? startNode(loaded, record, logger, onFailure)
-        : startBrokers(loaded, args.brokers, record, logger, onFailure),
-    )
+    prepareProjectData(args, logger)
+    started = await (args.brokers === undefined
+      ? startNode(loaded, record, logger, onFailure)
+      : startBrokers(loaded, args.brokers, record, logger, onFailure))
     await publish(args, started, tracked, record, logger)
     return started
   } catch (error) {
@@ -158,6 +158,8 @@ async function publish(
   const state = { ...record.stateOf(args, started), differences: compare() }
   const warning = describeDifferences(state)
   if (warning !== undefined) logger.warn({ seed: true }, warning)
+  const retentionWarning = args.project && started.running && trackRetention(started.running())
+  if (retentionWarning) logger.warn({ seed: true }, retentionWarning)
   await record.publish(state, args)
   if (comparison !== undefined) void record.refresh(compare, logger)
 }

@@ -27,10 +27,10 @@ export class DeclaredState {
 
   constructor(seeds: readonly LoadedSeed[]) {
     for (const seed of seeds) {
-      for (const [name, topic] of Object.entries(seed.topics ?? {}))
-        this.#addTopic(name, topic ?? {}, seed)
       for (const [name, subject] of Object.entries(seed.schemas ?? {}))
         this.#addSubject(name, subject)
+      for (const [name, topic] of Object.entries(seed.topics ?? {}))
+        this.#addTopic(name, topic ?? {}, seed)
       for (const [id, group] of Object.entries({ ...seed.groups, ...seed.shareGroups })) {
         this.groups.set(id, jsonDigest([this.groups.get(id), group]))
       }
@@ -50,7 +50,12 @@ export class DeclaredState {
       const layout = ROW_OPTIONS.flatMap((option) =>
         option in topic ? [option, topic[option]] : [],
       )
-      digest = jsonDigest([digest, fields, file, layout, keySchema, valueSchema])
+      // The same text gives other records with an edited schema.
+      const schemas = [keySchema, valueSchema].map((each) => [
+        each,
+        this.subjects.get(each ?? '')?.digest,
+      ])
+      digest = jsonDigest([digest, fields, file, layout, schemas])
     }
     this.topics.set(name, {
       partitions: topic.partitions ?? earlier?.partitions,

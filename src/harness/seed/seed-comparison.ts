@@ -1,4 +1,3 @@
-import { DiskError } from '../../env/disk/disk.js'
 import { ConfigResourceType } from '../../metadata/config/resource.js'
 import type { TopicImage } from '../../metadata/topic.js'
 import { groupIds } from '../../observe/inspect/groups.js'
@@ -62,13 +61,7 @@ export class SeedComparison {
       await registry.close()
     }
     if (history.groups.size > 0) await comparison.#compareGroups(history)
-    try {
-      record.save()
-    } catch (error) {
-      // A disk fault from the command line is already active.
-      if (!(error instanceof DiskError)) throw error
-      logger.warn({ err: error }, 'Failed to record the applied seeds')
-    }
+    record.trySave(logger)
     return comparison
   }
 
@@ -113,7 +106,10 @@ export class SeedComparison {
     if (!records.isComplete)
       return { kind: 'incomplete', text: 'has the records of a seed that did not finish' }
     if (records.digest !== digest)
-      return { kind: 'edited', text: 'was loaded before its seed records were edited' }
+      return {
+        kind: 'edited',
+        text: 'was loaded before its seed records or their schema were edited',
+      }
     const running = this.running()
     const { metadata, config, clocks } = running.services
     const { firstOffsets, writtenMs } = records

@@ -1,3 +1,5 @@
+import { DiskError } from '../../env/disk/disk.js'
+import type { Logger } from '../../env/logger.js'
 import type { LocalBrokers } from '../../observe/local-broker.js'
 
 const FILE_NAME = 'samsa-seeded-subjects'
@@ -40,6 +42,8 @@ export interface SeededSubject {
 export interface SeedHistory {
   /** The topics that had records before the history began. A seed may have written them. */
   readonly olderTopicIds: readonly string[]
+  /** The default `retention.ms` of the last start. */
+  retentionMs?: number | undefined
   readonly topics: Map<string, SeededTopic>
   readonly subjects: Map<string, SeededSubject>
   /** The digest of the seed that created each group. */
@@ -82,11 +86,23 @@ export class SeedRecord {
     this.#text = text
   }
 
+  /** Like {@link save}, for a broker that has started. */
+  trySave(logger: Logger): void {
+    try {
+      this.save()
+    } catch (error) {
+      // A disk fault from the command line is already active.
+      if (!(error instanceof DiskError)) throw error
+      logger.warn({ err: error }, 'Failed to record the applied seeds')
+    }
+  }
+
   #parse(json: string): SeedHistory {
     try {
-      const { olderTopicIds, topics, subjects, groups } = JSON.parse(json)
+      const { olderTopicIds, retentionMs, topics, subjects, groups } = JSON.parse(json)
       return {
         olderTopicIds,
+        retentionMs,
         topics: new Map(topics),
         subjects: new Map(subjects),
         groups: new Map(groups),

@@ -39,6 +39,30 @@ t.test('status and doctor report edits and differences, and their advice works',
   t.strictSame(readdirSync(machine.path('a/src')), ['x'])
 })
 
+t.test('up reports a shorter retention, also on a branch without the file', async (t) => {
+  await using machine = new Machine(t, { [A]: project('tea', 'config: { log.retention.ms: -1 }') })
+  t.match(await machine.run('a', 'up'), SILENT)
+  machine.write({ [A]: project('tea', 'config: { log.retention.hours: 1000 }') })
+  t.match((await machine.run('a', 'up')).stderr, /from -1 to 3600000000.* records of orders/)
+  await machine.run('a', 'down')
+  rmSync(machine.path(A))
+  t.match((await machine.run('a', 'start --background --port 0')).stderr, /to 604800000/)
+})
+
+t.test('up reports an edited schema of seed records, and replaces deleted data', async (t) => {
+  const withType = (type: string): string => `port: 0
+schemaRegistry: { port: 0 }
+seed:
+  schemas: { o: { versions: [{ schema: '"${type}"' }] } }
+  topics: { o: { valueSchema: o, records: [{ value: 1 }] } }`
+  await using machine = new Machine(t, { [A]: withType('int') })
+  t.match(await machine.run('a', 'up'), SILENT)
+  machine.write({ [A]: withType('double') })
+  t.match((await machine.run('a', 'up')).stderr, /topic o .* their schema were edited/)
+  rmSync(machine.path('a/samsa-data'), { recursive: true, maxRetries: 5 })
+  t.match(await machine.run('a', 'up'), { ...SILENT, stdout: /is ready/ })
+})
+
 t.test('a mistake is printed, and stops no broker', async (t) => {
   const port = await freePort()
   await using machine = new Machine(t, { [A]: INVALID_RECORD, [`b/${FILE}`]: `port: ${port}` })

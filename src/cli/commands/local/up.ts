@@ -1,3 +1,4 @@
+import { resolve } from 'node:path'
 import { namedPathType } from '../../../env/disk/host-files.js'
 import { NodeDisk } from '../../../env/disk/node-disk.js'
 import { NetworkError } from '../../../env/net/network.js'
@@ -34,7 +35,7 @@ export async function up(call: CommandContext): Promise<CommandOutput> {
   const isFresh = call.has('fresh')
   const directory = projectDirectory()
   const running = await findProjectBroker(directory, environment)
-  const changed = running === undefined ? [] : changedFiles(running.state.project!)
+  const changed = running === undefined ? [] : changesOf(running.state)
   if (running !== undefined) {
     if (changed.length === 0 && !isFresh) return reportRunning(running.state, call)
     requireRestartable(running.state, changed)
@@ -59,6 +60,16 @@ export async function up(call: CommandContext): Promise<CommandOutput> {
     json: { action: running ? 'restarted' : 'started', ...summaryOf(state), oldData },
     lines: welcome(started, environment, call.isTerminal ? 'up' : undefined),
   }
+}
+
+/** Lists the edited files, and the data directories that were deleted, as by `git clean`. */
+function changesOf({
+  project,
+  directories,
+  workingDirectory = '',
+}: BrokerState): readonly string[] {
+  const isDeleted = (path: string) => namedPathType(resolve(workingDirectory, path)) === undefined
+  return [...changedFiles(project!), ...(directories ?? []).filter(isDeleted)]
 }
 
 const summaryOf = ({ addresses, pid, project, differences = [] }: BrokerState) => ({
