@@ -55,6 +55,9 @@ function install(manifest) {
 }
 
 const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
-for (const name of TEST_TOOLS) delete manifest.devDependencies[name]
+// A contributor's checkout keeps the tools that it has.
+for (const name of TEST_TOOLS) {
+  if (!existsSync(join(modules, name))) delete manifest.devDependencies[name]
+}
 const needed = Object.keys({ ...manifest.dependencies, ...manifest.devDependencies })
 if (!needed.every((name) => existsSync(join(modules, name)))) install(manifest)

@@ -26,6 +26,8 @@ export interface FetcherSettings {
   readonly isolation: Isolation
   /** Returns the ListOffsets timestamp for `auto.offset.reset`. Undefined for `none`. */
   readonly resetTo: (() => bigint) | undefined
+  /** Whether a poll waits for every leader, so that the order of the records does not depend on latency. */
+  readonly fetchesInRounds?: boolean
   /** By default, a damaged batch is an error. */
   readonly onDamage?: OnDamage
   readonly warn: (message: string) => void
@@ -49,6 +51,7 @@ interface Lookup {
 export class Fetcher {
   /** Set after a failure, which may result from a change of leader. */
   needsMetadata = false
+  #hadRecords = false
   readonly #deliveries = new Map<PartitionPosition, FetchedRecords>()
 
   constructor(
@@ -75,6 +78,7 @@ export class Fetcher {
   takeDeliveries(): Delivery[] {
     const deliveries = [...this.#deliveries].map(([position, records]) => ({ position, records }))
     this.#deliveries.clear()
+    this.#hadRecords = deliveries.length > 0
     return deliveries.filter(({ position, records }) => this.#isAt(position, records.nextOffset))
   }
 
@@ -91,8 +95,10 @@ export class Fetcher {
     const client = this.brokers.broker(leader, { channel: 'fetch' })
     // The first response shows whether a position is at the end, which the caller may be waiting for.
     const isFirst = positions.some(({ endOffset }) => endOffset === undefined)
-    const { isolation } = this.settings
-    const limits = { ...SIZE_LIMITS, isolation, maxWaitMs: isFirst ? 0 : MAX_WAIT_MS }
+    const { isolation, fetchesInRounds } = this.settings
+    // While one leader has records, an idle one must not delay the round.
+    const isUrgent = isFirst || (fetchesInRounds && this.#hadRecords)
+    const limits = { ...SIZE_LIMITS, isolation, maxWaitMs: isUrgent ? 0 : MAX_WAIT_MS }
     this.requests.start(
       `leader ${leader}`,
       () => fetchPartitions(client, requested, limits),
@@ -133,8 +139,10 @@ export class Fetcher {
   }
 
   #rewind(position: PartitionPosition, offset: number): void {
+    const isFromCommit = position.endOffset === undefined && position.committed !== undefined
+    const alternative = isFromCommit ? ', or a client has committed an outdated leader epoch' : ''
     this.settings.warn(
-      `${partitionName(position)} was truncated, as after an unclean leader election; continuing at offset ${offset} instead of ${position.offset}`,
+      `${partitionName(position)} was truncated, as after an unclean leader election${alternative}; continuing at offset ${offset} instead of ${position.offset}`,
     )
     position.isRewound = true
     position.moveTo(offset)

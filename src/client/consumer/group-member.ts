@@ -14,10 +14,11 @@ import { groupByTopic, partitionName, type TopicPartition } from '../../protocol
 import type { Coordinators, RouteOptions } from '../brokers.js'
 import { ClassicMembership, type MembershipSettings } from '../classic-membership.js'
 import type { ClusterClient } from '../cluster-client.js'
-import { fetchOffsets } from '../group-offsets.js'
+import { fetchOffsets, type PartitionOffset } from '../group-offsets.js'
 import { partitionsIn, requireKnown } from '../metadata.js'
 import { retriable } from '../retry.js'
 import { type ConsumerFailures, isTemporary } from './consumer-failures.js'
+import type { PartitionPosition } from './partition-position.js'
 import type { Subscription } from './subscription.js'
 
 /** The time in ms by which a JoinGroup request may outlast the rebalance timeout, as in Java. */
@@ -37,6 +38,8 @@ export interface GroupSettings extends MembershipSettings {
   readonly heartbeatIntervalMs: number
   /** Undefined if offsets are not committed. */
   readonly commitIntervalMs: number | undefined
+  /** Whether a member that could not commit rejoins at its own positions (default: only without commits). */
+  readonly retainsProgress?: boolean
 }
 
 /**
@@ -50,7 +53,8 @@ export class GroupMember {
   readonly #membership: ClassicMembership
   readonly #timers = new Set<Timer>()
   #mustJoin = true
-  #hasOffsets = false
+  /** The number of recreated topics when the group's offsets were fetched; undefined after a rebalance. */
+  #offsetsFetchedAt: number | undefined
   #isJoining = false
   #hasLeft = false
   #rebalancing: Promise<void> | undefined
@@ -79,7 +83,8 @@ export class GroupMember {
   /** Whether the assignment and its positions are valid. */
   get isStable(): boolean {
     const hasSameTopics = this.subscription.names?.join() === this.#joinedTopics
-    return hasSameTopics && !this.#mustJoin && this.#hasOffsets
+    const hasOffsets = this.#offsetsFetchedAt === this.subscription.recreations
+    return hasSameTopics && hasOffsets && !this.#mustJoin
   }
 
   /** Requests a rebalance if the partitions that this member has assigned have changed. */
@@ -149,13 +154,14 @@ export class GroupMember {
       const topicId = this.subscription.topicId(topic)
       return { topic, topicId, partition, offset: offset!, leaderEpoch }
     })
+    for (const position of positions) position.sentCommits.add(position.offset!)
     try {
       await this.#membership.commit(offsets)
     } catch (error) {
       this.#mustJoin ||= requiresRejoin(error)
       throw error
     }
-    for (const [i, position] of positions.entries()) position.committed = offsets[i]!.offset
+    for (const [i, position] of positions.entries()) position.setCommitted(offsets[i]!.offset)
   }
 
   async #rebalance(): Promise<void> {
@@ -163,19 +169,31 @@ export class GroupMember {
     const topics = subscription.names!
     if (this.#mustJoin || topics.join() !== this.#joinedTopics) {
       await this.#tryCommit()
-      this.#hasOffsets = false
+      this.#offsetsFetchedAt = undefined
       if (this.#hasLeft) return
       await this.#join(topics)
       if (this.#mustJoin) return
     }
-    const { positions } = subscription
+    const { positions, recreations } = subscription
+    const { commitIntervalMs, retainsProgress = commitIntervalMs === undefined } = this.settings
     const committed = await fetchOffsets(this.#coordinators, this.settings.groupId, positions)
     const offsets = new Map(committed.map((each) => [partitionName(each), each]))
     for (const position of positions) {
       const own = offsets.get(partitionName(position))
-      position.resumeAt(own?.offset, own?.leaderEpoch)
+      const isRetained = own === undefined || (retainsProgress && position.isAheadOf(own.offset))
+      if (!isRetained) this.#resume(position, own)
+      position.setCommitted(own?.offset)
     }
-    this.#hasOffsets = true
+    this.#offsetsFetchedAt = recreations
+  }
+
+  #resume(position: PartitionPosition, { offset, leaderEpoch }: PartitionOffset): void {
+    if (position.isUncommitted && offset < position.offset!) {
+      this.failures.warnOnce(
+        `${partitionName(position)} continues at the group's offset ${offset} instead of ${position.offset}, which was not committed`,
+      )
+    }
+    position.moveTo(offset, leaderEpoch)
   }
 
   async #join(topics: readonly string[]): Promise<void> {

@@ -12,6 +12,8 @@ export class PartitionPosition implements TopicPartition {
   readonly startAt: bigint | undefined
   /** The group's offset, as far as this consumer knows. */
   committed: number | undefined
+  /** The offsets of later commits, which may have succeeded despite an error. */
+  readonly sentCommits = new Set<number>()
   /** The end of the readable records in the last Fetch response. */
   endOffset: number | undefined
   /** Whether the leader has rejected the offset, so that it must be looked up again. */
@@ -47,11 +49,16 @@ export class PartitionPosition implements TopicPartition {
     this.#isProvisional = false
   }
 
-  /** Continues at the group's offset after a rebalance, unless that would repeat this consumer's records. */
-  resumeAt(committed: number | undefined, leaderEpoch?: number): void {
-    const isAhead = this.isUncommitted && (this.isRewound || this.offset! > (committed ?? -1))
-    if (committed !== undefined && !isAhead) this.moveTo(committed, leaderEpoch)
+  /** Whether the group's offset only lacks this consumer's last records, and has not been moved back. */
+  isAheadOf(committed: number): boolean {
+    if (!this.isUncommitted) return false
+    if (committed === this.committed || this.sentCommits.has(committed)) return true
+    return this.committed !== undefined && this.committed < committed && committed < this.offset!
+  }
+
+  setCommitted(committed: number | undefined): void {
     this.committed = committed
+    this.sentCommits.clear()
     this.#isProvisional = false
   }
 }

@@ -5,14 +5,18 @@ import type { Clock } from '../../env/time/clock.js'
  * {@link handleResults}, so the consumer's state does not change while its caller processes records.
  */
 export class PendingRequests {
-  readonly #keys = new Set<string>()
-  readonly #results: (() => void)[] = []
+  /** In the order of sending. The handler of a result is undefined until it has arrived. */
+  readonly #requests = new Map<string, (() => void) | undefined>()
   #wake = (): void => {}
 
   constructor(private readonly clock: Clock) {}
 
   get hasResults(): boolean {
-    return this.#results.length > 0
+    return [...this.#requests.values()].some((handle) => handle !== undefined)
+  }
+
+  get isWaiting(): boolean {
+    return [...this.#requests.values()].includes(undefined)
   }
 
   /** Sends a request, unless the previous one with this key has not been handled yet. */
@@ -22,13 +26,10 @@ export class PendingRequests {
     onResponse: (response: T) => void,
     onError: (error: unknown) => void,
   ): void {
-    if (this.#keys.has(key)) return
-    this.#keys.add(key)
+    if (this.#requests.has(key)) return
+    this.#requests.set(key, undefined)
     const queue = (handle: () => void): void => {
-      this.#results.push(() => {
-        this.#keys.delete(key)
-        handle()
-      })
+      this.#requests.set(key, handle)
       this.#wake()
     }
     send().then(
@@ -50,6 +51,10 @@ export class PendingRequests {
 
   /** @throws the errors of the handlers */
   handleResults(): void {
-    for (const handle of this.#results.splice(0)) handle()
+    for (const [key, handle] of this.#requests) {
+      if (handle === undefined) continue
+      this.#requests.delete(key)
+      handle()
+    }
   }
 }

@@ -50,7 +50,15 @@ export class Subscription {
   /** The topics that existed when the consumer started. */
   #initialNames: ReadonlySet<string> = new Set()
 
-  constructor(private readonly settings: SubscriptionSettings) {}
+  constructor(
+    private readonly settings: SubscriptionSettings,
+    private readonly hasGroup: boolean,
+  ) {}
+
+  /** The number of times that a topic has been recreated. */
+  get recreations(): number {
+    return this.#formerIds.size
+  }
 
   get positions(): readonly PartitionPosition[] {
     return [...this.#positions.values()]
@@ -129,7 +137,8 @@ export class Subscription {
     const formerId = this.topicId(name) ?? this.settings.topicId ?? topicId
     const isRecreated = isOtherTopicId(formerId, topicId)
     if (isRecreated || !this.#topics.has(name)) {
-      const isInitial = this.#initialNames.has(name) && !isRecreated
+      // A group starts in a recreated topic as in any other: at its offsets, or by its reset policy.
+      const isInitial = isRecreated ? this.hasGroup : this.#initialNames.has(name)
       const initialCount = isInitial ? metadata.partitions.length : 0
       this.#topics.set(name, { topicId, partitions: new Map(), initialCount, isRecreated })
     }
@@ -138,7 +147,7 @@ export class Subscription {
     if (!isRecreated) return
     this.#formerIds.add(formerId)
     this.settings.warn(
-      `topic ${name} was deleted and recreated, so any unread records are gone; continuing at the start of the new topic`,
+      `topic ${name} was deleted and recreated, so any unread records are gone; continuing in the new topic`,
     )
     for (const position of this.positions) if (position.topic === name) this.#add(position)
   }

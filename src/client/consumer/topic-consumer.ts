@@ -35,7 +35,7 @@ export class TopicConsumer {
     private readonly settings: ConsumerSettings,
   ) {
     const { group } = settings
-    this.#subscription = new Subscription(settings)
+    this.#subscription = new Subscription(settings, group !== undefined)
     this.#requests = new PendingRequests(brokers.clock)
     this.#failures = new ConsumerFailures(brokers.clock, settings)
     this.#fetcher = new Fetcher(
@@ -117,7 +117,8 @@ export class TopicConsumer {
     const maxAgeMs = needsMetadata ? RETRY_BACKOFF_MS : this.settings.metadataMaxAgeMs
     if (this.brokers.clock.monotonicMs() - this.#metadataMs >= maxAgeMs) this.#refreshMetadata()
     this.#fetcher.sendRequests()
-    await this.#requests.wait(RETRY_BACKOFF_MS)
+    do await this.#requests.wait(RETRY_BACKOFF_MS)
+    while (this.settings.fetchesInRounds && this.#requests.isWaiting && !this.isRebalancing)
   }
 
   #refreshMetadata(): void {

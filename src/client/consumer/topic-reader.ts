@@ -20,6 +20,9 @@ import { PartitionScan, type Pause, TruncationError, type Visit } from './partit
 const MAX_EMPTY_RESPONSES = 20
 const EMPTY_BACKOFF_MS = 250
 
+export const deletionWarning = (range: OffsetRange): string =>
+  `skipped ${offsetsText(range)}, which have been deleted`
+
 export interface TopicReaderOptions {
   readonly topic: string
   /** Undefined selects every partition. */
@@ -105,7 +108,7 @@ export class TopicReader {
       topicId: this.topicId,
       isolation,
       onDamage,
-      onDeleted: (deleted) => warn(`skipped ${offsetsText(deleted)}, which have been deleted`),
+      onDeleted: (deleted) => warn(deletionWarning(deleted)),
     })
     // A new leader, or one that reads from tiered storage, can respond without records for a while.
     let emptyResponses = 0

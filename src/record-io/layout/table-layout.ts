@@ -86,6 +86,7 @@ function lateHeaderLine(sample: Sample, given: RowOptions): number | undefined {
   if (given.startLine !== undefined || firstRow === 'data') return undefined
   const known = given.delimiter ? [withTabs(given.delimiter)] : fittingDelimiters(sample, given)
   const lines = sample.text.replace(DELIMITER_LINE, '$1').split(LINE_END)
+  if (hasKnownNames(lines.slice(0, 1), given)) return undefined
   for (const delimiter of known.length > 0 ? known : DELIMITERS) {
     const index = firstWidestLine(lines.slice(0, MAX_HEADER_LINE), delimiter)
     const hasTitle = lines.slice(0, index).some((line) => widthOf(line, delimiter) > 0)

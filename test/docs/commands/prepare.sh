@@ -172,7 +172,7 @@ prepare_brokers() {
   case $1 in
     'samsa start'*node2.properties*CLUSTER_ID) mount -t tmpfs tmpfs /var/lib ;;
     'samsa start'*node2.properties) await_exit 2 ;;
-    'samsa start'*) reset ;;
+    'samsa start'* | 'samsa up') reset ;;
     'samsa init --from'*) use registry_broker ;;
     'samsa init'*) ;;
     'samsa format'*) reset; write_dynamic_configs ;;
@@ -181,7 +181,7 @@ prepare_brokers() {
     'samsa decode'*samsa-data*) any_broker ;;
     *'completion zsh'*) shell=zsh_with_completion ;;
     *'completion fish'*) shell='fish -c' ;;
-    'samsa '@(--*|decode*|lab*|playground*|tool|status|stop*|logs*|*--help)) ;;
+    'samsa '@(--*|decode*|lab*|playground*|tool|up*|down|status|stop*|logs*|*--help)) ;;
     *node1:9092*kraft.version=1)
       use three_nodes static
       # The voters report their supported versions shortly after the election.

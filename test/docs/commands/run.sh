@@ -55,7 +55,7 @@ for written in "$@"; do
   [[ $words =~ ^(samsa|npm\ start.*|samsa\ [a-z]+\.properties)$ ]] && words="samsa start $words"
   prepare "$words"
   case $words in
-    'samsa start'*--background*) eval "$command"; has_background=1 ;;
+    'samsa up'* | 'samsa start'*--background*) eval "$command"; has_background=1 ;;
     'samsa start'*--json*) serve '"status":"ready"' "$command" ;;
     'samsa start'*) serve '^samsa is ready' "$command" ;;
     'samsa tap '*) serve '^proxying' "$command" ;;

@@ -164,3 +164,15 @@ t.test('a start that has no effect gets a notice', (t) =>
     t.match((await run(cluster, 'records t --from 1700000000000')).stderr, /--from @1700000000000/)
   }),
 )
+
+t.test("the order of a group's bounded read does not depend on latency", (t) =>
+  CommandCluster.run(1, async (cluster) => {
+    const topic = await createTopic(cluster, { partitions: 3 })
+    for (const partition of [1, 2]) await topic.append(partition, 1)
+    for (const id of BROKER_IDS) {
+      cluster.world.network.latencyMs = (from, to) =>
+        from === COMMAND_MACHINE && to === `node-${id}` ? 200 : 1
+      t.equal(ids(await run(cluster, `consume t -e -g g${id}`)), 'r0 r1 r6 r7 r2 r3 r4 r5')
+    }
+  }),
+)

@@ -23,6 +23,7 @@ const MEMBERSHIP = {
   rebalanceTimeoutMs: 60_000,
   heartbeatIntervalMs: 1000,
   commitIntervalMs: 1000,
+  retainsProgress: true,
 }
 const CONNECTION_OPTIONS = ['bootstrap', 'command-config', 'control']
 
@@ -59,6 +60,7 @@ export class GroupConsumer {
       resetTo: () => resetTo,
       starts: new Map(ranges.map((each) => [each.partition, BigInt(Math.min(each.from, each.to))])),
       retriesForever: follows,
+      fetchesInRounds: !follows,
       group: { ...MEMBERSHIP, groupId: this.#groupId },
     })
     call.onStopSignal((exitCode) => {

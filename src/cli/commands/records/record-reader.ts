@@ -1,7 +1,7 @@
 // Reads the records that `samsa records` and `samsa consume` show, or that `samsa export` selects.
 
 import type { RecordQuery } from '../../../admin/views.js'
-import type { TopicReader } from '../../../client/consumer/topic-reader.js'
+import { deletionWarning, type TopicReader } from '../../../client/consumer/topic-reader.js'
 import { MAX_RECORDS } from '../../../harness/control/models.js'
 import { DEFAULT_MAX_RECORDS } from '../../../operations/models.js'
 import { groupBy } from '../../../util/group-by.js'
@@ -197,6 +197,7 @@ async function queryControlApi(reading: Reading, max: number): Promise<boolean |
     throw error
   })
   if (result === undefined) return undefined
+  await reportOmissions(api, reading, query)
   for await (const chunk of selector.select(result.records)) await printer.add(chunk)
   for (const [partition, shown] of groupBy(result.records, (record) => record.partition)) {
     if (shown.length < max) continue
@@ -205,6 +206,24 @@ async function queryControlApi(reading: Reading, max: number): Promise<boolean |
     if (next.records.length > 0) return true
   }
   return false
+}
+
+/** Prints the warnings of a {@link TopicReader} for a result of the control API. */
+async function reportOmissions(
+  api: ControlOperations,
+  { call, warn }: Reading,
+  { from = 0, ...query }: RecordQuery,
+): Promise<void> {
+  const { name: topic, partitions } = await api.topic(call.args[0]!)
+  for (const { partition, logStartOffset, lastStableOffset: to, highWatermark } of partitions) {
+    if (partition !== (query.partition ?? partition)) continue
+    if (logStartOffset === null || to === null || highWatermark === null) continue
+    const range = { topic, partition, from, to }
+    if (0 < from && from < logStartOffset) warn(deletionWarning({ ...range, to: logStartOffset }))
+    const hasOpenTransaction = query.isolation === undefined && Math.max(from, to) < highWatermark
+    for (const stop of openTransactionsIn([{ ...range, hasOpenTransaction }]))
+      warn(`the read of ${stop}`)
+  }
 }
 
 /** Returns the maximum number of records in the output of a scan. */

@@ -304,3 +304,8 @@ t.test('the suggestions for a seed name its file and its broker', async (t) => {
     t.ok((await stored('x')).includes(expected))
   }
 })
+
+t.test('the header of a single column is not taken for a title', async (t) => {
+  const path = file('single.csv', 'value\nred;green\n1;2\n3;4')
+  t.strictSame((await samsa('import', 'single', path)).warnings, [])
+})
