@@ -3,8 +3,10 @@ import { absolutePath, currentDirectory } from '../../env/disk/absolute-path.js'
 import { namedPathType } from '../../env/disk/host-files.js'
 import { isAbsolute } from '../../env/disk/host-paths.js'
 import { type UnknownField, validationError } from '../../http/schema.js'
+import { brokerConfigs, samsaConfigs } from '../../metadata/config/broker-configs.js'
+import type { ConfigTable, ConfigType } from '../../metadata/config/config-def.js'
 import { nearestName } from '../../metadata/config/nearest-name.js'
-import { plainValue } from '../../record-io/values/exact-records.js'
+import { plainValue, YamlScalar } from '../../record-io/values/exact-records.js'
 import { isObject, type Json, JsonNumber } from '../../util/json.js'
 import { textOf } from '../../util/text.js'
 import { contentDigest } from '../seed/digests.js'
@@ -21,6 +23,8 @@ import { PROJECT_SCHEMA } from './project-schema.js'
 /** Keys are short, so a suggestion may differ in half of its characters. */
 const MAX_KEY_ERRORS = 0.5
 const SEED_SECTION = /^(topics|groups|shareGroups|schemas)\b/
+const SETTINGS: ConfigTable = { ...brokerConfigs, ...samsaConfigs }
+const NUMERIC_TYPES: readonly ConfigType[] = ['SHORT', 'INT', 'LONG', 'DOUBLE']
 
 /** A project file whose seeds have not been read. */
 export interface ProjectDocument {
@@ -106,7 +110,7 @@ function validated(json: Json): ProjectOptions & Partial<Pick<ProjectDocument, '
   if (asVersion) fields.asVersion = writtenText(asVersion)
   if (isObject(config)) {
     fields.config = Object.fromEntries(
-      [...config].map(([name, value]) => [name, writtenText(value)]),
+      [...config].map(([name, value]) => [name, settingText(name, value)]),
     )
   }
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== null))
@@ -123,6 +127,15 @@ function requireSecrets(key: string, users: Json | undefined): void {
 /** Keeps the digits of a number such as `4.0`. */
 const writtenText = (scalar: Json): string =>
   scalar instanceof JsonNumber ? scalar.text : String(scalar)
+
+/** Converts a number such as `0x10` for a numeric setting. A text such as the rack `007` stays as written. */
+function settingText(name: string, value: Json): string {
+  const type = SETTINGS[name]?.type ?? 'STRING'
+  if (type === 'BOOLEAN')
+    return writtenText(value).replace(/^(true|false)$/i, (text) => text.toLowerCase())
+  if (!(value instanceof YamlScalar)) return writtenText(value)
+  return NUMERIC_TYPES.includes(type) ? value.text : value.written
+}
 
 const unknownKey: UnknownField = (at, name, known) => {
   const problem = `${at}.${name}: unknown key`

@@ -173,8 +173,8 @@ class Converter {
   #scalar(node: Scalar, path: Path): Json {
     const { value, source = '' } = node
     if (value === null || typeof value === 'string') return value
-    // The settings of a project file are text, such as the rack 007.
-    if (typeof value === 'symbol' || (path[0] === 'config' && path.length === 2)) return source
+    if (typeof value === 'symbol') return source
+    if (path[0] === 'config' && path.length === 2) return settingOf(value, source)
     const role = roleOf(path)
     if (value instanceof Date) return role === 'payload' ? source : value.toISOString()
     if (value instanceof Uint8Array) {
@@ -233,6 +233,15 @@ function roleOf(path: Path): 'payload' | 'inside' | 'structure' {
   if (field !== 'key' && field !== 'value' && field !== 'headers') return 'structure'
   const end = start + 3 + (field === 'headers' ? headerSteps : 0)
   return path.length === end ? 'payload' : 'inside'
+}
+
+/** Keeps both the value and the text of a project file's setting, because its type decides between them. */
+function settingOf(value: unknown, source: string): Json {
+  // YAML 1.1 also has booleans such as `yes`, which Kafka does not accept.
+  if (typeof value === 'boolean' && source.toLowerCase() !== String(value)) return value
+  if (typeof value !== 'number' && typeof value !== 'bigint') return source
+  const number = jsonNumber(value, source)
+  return number === undefined ? source : new YamlScalar(number, source)
 }
 
 /** Respells a YAML number such as `+.5` or `0x1F` with all its digits. Undefined if it is not finite. */

@@ -238,3 +238,16 @@ t.test('settings keep their text, and errors quote no password', async (t) => {
     await t.rejects(loadProject(projectWith(t, `users: ${users}`)), { message }, users)
   }
 })
+
+t.test("numeric and boolean settings accept YAML's spellings", async (t) => {
+  for (const [name, written, expected] of [
+    ['num.partitions', '0x10', '16'],
+    ['num.partitions', '0o10', '8'],
+    ['log.retention.ms', '9223372036854775807', '9223372036854775807'],
+    ['log.cleaner.min.cleanable.ratio', '.5', '0.5'],
+    ['auto.create.topics.enable', 'False', 'false'],
+  ] as const) {
+    const { options } = await loadProject(projectWith(t, `config: { ${name}: ${written} }`))
+    t.equal(options.config?.[name], expected)
+  }
+})
