@@ -1,6 +1,7 @@
 import { ActiveController } from '../../client/active-controller.js'
 import { ClusterClient, UnreachableError } from '../../client/cluster-client.js'
 import type { SocketTransportOptions } from '../../client/socket-transport.js'
+import type { NetworkAddress } from '../../env/net/network.js'
 import { systemNetwork } from '../../env/net/node-network.js'
 import { systemRandom } from '../../env/random.js'
 import { systemClock } from '../../env/time/clock.js'
@@ -12,6 +13,7 @@ import { clientSecurity } from '../../security/client-config.js'
 import { ALIAS_FILE, bootstrapAddresses } from '../discovery/bootstrap.js'
 import { resolveControlToken } from '../discovery/control-token.js'
 import { DEFAULT_ADDRESS } from '../discovery/default-address.js'
+import { findOldLoginFile } from '../discovery/old-records.js'
 import { findEnclosingProject } from '../discovery/project-discovery.js'
 import { chooseTarget, type Target } from '../discovery/target.js'
 import type { Environment } from '../parsing/environment.js'
@@ -109,7 +111,7 @@ export class LazyConnections implements Connections {
     const { bootstrap: text, broker } = await this.target(await this.#givenBootstrap(properties))
     const addresses = bootstrapAddresses(text)
     const { clock = systemClock, random = systemRandom } = overrides
-    const login = properties ?? this.#localLogin(broker)
+    const login = properties ?? (await this.#localLogin(broker, addresses[0]!))
     const security = login && (await clientSecurity(login, { clock, random }))
     const options = {
       network: systemNetwork,
@@ -123,8 +125,15 @@ export class LazyConnections implements Connections {
   }
 
   /** Reads the client settings of this user's local broker, if it runs with `--tls` or `--user`. */
-  #localLogin(broker: Target['broker']): ClientProperties | undefined {
-    if (!broker?.state.logins) return undefined
+  async #localLogin(
+    broker: Target['broker'],
+    address: NetworkAddress,
+  ): Promise<ClientProperties | undefined> {
+    if (broker === undefined) {
+      const file = await findOldLoginFile(address, this.environment)
+      return file === undefined ? undefined : readClientConfig(file)
+    }
+    if (!broker.state.logins) return undefined
     this.guard?.checkLogin(broker.state)
     return readClientConfig(broker.state.logins[0]!.properties)
   }

@@ -26,6 +26,10 @@ export interface BrokerState {
   readonly pid: number
   /** Comma-separated `host:port` addresses for clients. */
   readonly addresses: string
+  /** The address for commands, if the first listener is not the one for this machine. */
+  readonly localAddress?: string | undefined
+  /** The advertised ports of all listeners of a single broker. */
+  readonly listenerPorts?: readonly number[] | undefined
   /** The value of `--host`. */
   readonly host?: string | undefined
   /** The port of the listener for containers. */
@@ -117,7 +121,7 @@ export class BrokerRecord {
   }
 
   get clientPorts(): readonly number[] {
-    return portsOf(this.state)
+    return [...new Set([...portsOf(this.state), ...(this.state.listenerPorts ?? [])])]
   }
 
   /** Tests whether it has a Kafka or HTTP listener on a port. */

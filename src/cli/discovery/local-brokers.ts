@@ -4,7 +4,7 @@ import type { NetworkAddress } from '../../env/net/network.js'
 import type { Environment } from '../parsing/environment.js'
 import { BrokerRecord } from './broker-record.js'
 
-const LOOPBACK_HOSTS: readonly string[] = ['localhost', '127.0.0.1', '::1']
+export const LOOPBACK_HOSTS: readonly string[] = ['localhost', '127.0.0.1', '::1']
 const WILDCARD_HOSTS: readonly string[] = ['0.0.0.0', '::']
 
 /** Tests whether a connection to one of its ports on this host reaches a broker. */

@@ -1,3 +1,4 @@
+import type { NetworkAddress } from '../../env/net/network.js'
 import type { TestBroker } from '../../harness/test-broker.js'
 import type { TestCluster } from '../../harness/test-cluster.js'
 import type { LocalBrokers } from '../../observe/local-broker.js'
@@ -37,6 +38,8 @@ export interface Started {
 export interface StartResult extends Started {
   /** Undefined for a cluster. */
   readonly nodeId?: string | undefined
+  /** The advertised address of each listener. Undefined for a cluster. */
+  readonly listeners?: readonly NetworkAddress[]
   /** Whether ACLs can hide resources from the first login. */
   readonly isLoginRestricted?: boolean | undefined
   /** Returns the brokers; undefined if this process runs none. */

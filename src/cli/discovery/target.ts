@@ -57,7 +57,7 @@ async function defaultBootstrap(
   const own = (await findProjectBroker(dirname(file), environment))?.state
   if (dirname(file) === here) {
     // The broker has the port that the file had at its start. An unfinished edit does not affect it.
-    if (own !== undefined && !own.project!.hasFlags) return own.addresses
+    if (own !== undefined && !own.project!.hasFlags) return own.localAddress ?? own.addresses
     const port = await projectPort()
     if (port !== undefined) return `${DEFAULT_HOST}:${port}`
   }
@@ -70,7 +70,7 @@ async function defaultBootstrap(
     return DEFAULT_ADDRESS
   // The broker of a test has no project.
   const nearest = startedHere.find(({ state }) => state.project !== undefined)?.state ?? own
-  return nearest?.addresses ?? DEFAULT_ADDRESS
+  return nearest?.localAddress ?? nearest?.addresses ?? DEFAULT_ADDRESS
 }
 
 /** Returns the directory of a broker's project file, if the working directory is in a different project. */

@@ -3,6 +3,7 @@ import { currentDirectory } from '../../env/disk/absolute-path.js'
 import type { DiskLock } from '../../env/disk/disk.js'
 import { NodeDisk } from '../../env/disk/node-disk.js'
 import type { Logger } from '../../env/logger.js'
+import { addressText } from '../../env/net/address-text.js'
 import { HAS_SIGNALS } from '../../env/process/processes.js'
 import { randomUuid, systemRandom } from '../../env/random.js'
 import { pause, systemClock } from '../../env/time/clock.js'
@@ -13,6 +14,8 @@ import {
   type BrokerState,
   publishState,
 } from '../discovery/broker-record.js'
+import { DEFAULT_PORT } from '../discovery/default-address.js'
+import { LOOPBACK_HOSTS } from '../discovery/local-brokers.js'
 import type { StartResult } from '../discovery/started.js'
 import { createStateDirectory } from '../discovery/state-directory.js'
 import type { Environment } from '../parsing/environment.js'
@@ -59,6 +62,8 @@ export class OwnRecord {
       isBackground: this.isBackground,
       pid: process.pid,
       addresses,
+      localAddress: localAddressOf(started, args),
+      listenerPorts: started.listeners?.map(({ port }) => port),
       host,
       dockerPort,
       directories,
@@ -145,4 +150,14 @@ export class OwnRecord {
       }
     }
   }
+}
+
+/** Selects a loopback listener, because settings from a Compose file often begin with the one for containers. */
+function localAddressOf(
+  { listeners = [] }: StartResult,
+  { port = DEFAULT_PORT }: StartArguments,
+): string | undefined {
+  const local = listeners.filter(({ host }) => LOOPBACK_HOSTS.includes(host))
+  const selected = local.find((each) => each.port === port) ?? local[0]
+  return selected === undefined || selected === listeners[0] ? undefined : addressText(selected)
 }

@@ -294,6 +294,7 @@ function describeListeners(
   const hosts = wildcardHost === undefined ? [] : interfaceAddresses(wildcardHost)
   return {
     addresses: addressText(endpoint),
+    listeners: running.endpoints,
     otherAddresses: hosts.map((host) => addressText({ ...endpoint, host })),
     controlUrl: running.controlUrl,
     consoleUrl: running.consoleUrl,

@@ -1,0 +1,42 @@
+import { rmSync } from 'node:fs'
+import t from 'tap'
+import { BrokerRecord } from '../../../src/cli/discovery/broker-record.js'
+import { NodeDisk } from '../../../src/env/disk/node-disk.js'
+import { freePort } from '../../support/ports.js'
+import { until } from '../../support/until.js'
+import { FILE, Machine } from './machine.js'
+
+const SILENT = { exitCode: 0, stderr: '' }
+
+t.test('commands and restarts work if the first listener is for containers', async (t) => {
+  const [inner, outer] = [await freePort(), await freePort()]
+  const text = `config:
+    listeners: DOCKER://127.0.0.1:${inner},HOST://127.0.0.1:${outer}
+    advertised.listeners: DOCKER://127.0.0.2:${inner},HOST://localhost:${outer}
+    listener.security.protocol.map: DOCKER:PLAINTEXT,HOST:PLAINTEXT,CONTROLLER:PLAINTEXT
+    inter.broker.listener.name: HOST`
+  await using machine = new Machine(t, { [`a/${FILE}`]: text, 'a/src/x': '' })
+  t.match(await machine.run('a', 'up'), SILENT)
+  for (const directory of ['a', 'a/src']) t.match(await machine.run(directory, 'topics'), SILENT)
+  t.match(await machine.run('a', 'up --fresh'), SILENT)
+})
+
+t.test('commands find the login and the console of a foreground broker of 0.6', async (t) => {
+  await using machine = new Machine(t)
+  const port = await freePort()
+  const broker = machine.spawn('', `start --port ${port} --user ada:secret`)
+  await until(() => BrokerRecord.all(machine.environment).length > 0, 'the record')
+  const { directory, state } = BrokerRecord.all(machine.environment)[0]!
+  rmSync(`${directory}/foreground.json`)
+  machine.write({
+    [`samsa/at-${port}/login`]: state.logins![0]!.properties,
+    [`samsa/console-${port}/url`]: state.consoleUrl!,
+  })
+  const lock = await new NodeDisk().lock(machine.path(`samsa/at-${port}`))
+  t.match(await machine.run('', `topics -b ${port}`), SILENT)
+  t.match(await machine.run('', `journal -b ${port}`), { exitCode: 0 })
+  lock.release()
+  process.kill(state.pid)
+  await broker.ended()
+  t.match(await machine.run('', `console -b ${port}`), { exitCode: 1 })
+})
