@@ -30,6 +30,7 @@ const namesIn = (path: string): readonly string[] =>
 export function prepareProjectData(args: StartArguments, logger: Logger): void {
   const { project, memory, container, configFile } = args
   if (project?.file === undefined || memory || container || configFile !== undefined) return
+  if (args.settings.some(([name]) => name === 'log.dirs' || name === 'log.dir')) return
   const path = dataDirectoryOf(args)
   const isNew = namedPathType(path) === undefined
   const isDefault = args.directory === undefined

@@ -1,4 +1,4 @@
-import { rmSync } from 'node:fs'
+import { readdirSync, rmSync } from 'node:fs'
 import t from 'tap'
 import { BrokerRecord } from '../../../src/cli/discovery/broker-record.js'
 import { NodeDisk } from '../../../src/env/disk/node-disk.js'
@@ -39,4 +39,10 @@ t.test('commands find the login and the console of a foreground broker of 0.6', 
   process.kill(state.pid)
   await broker.ended()
   t.match(await machine.run('', `console -b ${port}`), { exitCode: 1 })
+})
+
+t.test('a start with log.dirs creates no default data directory', async (t) => {
+  await using machine = new Machine(t, { [`a/${FILE}`]: 'port: 0' })
+  t.match(await machine.run('a', 'start --background --set log.dirs=logs'), SILENT)
+  t.strictSame(readdirSync(machine.path('a')).sort(), ['logs', FILE])
 })
