@@ -10,6 +10,15 @@ import { until } from '../support/until.js'
 
 const STARTING_MS = 120_000
 const VALUES = Array.from({ length: 3000 }, (_, i) => `r${i}`.padEnd(1000, '.'))
+/** Until the ACLs are loaded, only a super user can take part in the quorum. Commands are anonymous. */
+const QUORUM_LOGIN = {
+  'super.users': 'User:node',
+  'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CONTROLLER:SASL_PLAINTEXT',
+  'sasl.enabled.mechanisms': 'PLAIN',
+  'sasl.mechanism.controller.protocol': 'PLAIN',
+  'listener.name.controller.plain.sasl.jaas.config':
+    'org.apache.kafka.common.security.plain.PlainLoginModule required username="node" password="secret" user_node="secret";',
+}
 
 t.test('the commands for records are exact on Apache Kafka', async (t) => {
   const directory = temporaryDirectory(t)
@@ -22,6 +31,7 @@ t.test('the commands for records are exact on Apache Kafka', async (t) => {
         'controller.quorum.voters': voters,
         'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
         'allow.everyone.if.no.acl.found': 'true',
+        ...QUORUM_LOGIN,
       }
       const options = { controllerPort, properties, heap: '384m' }
       const node = await launchApacheKafka({ ...options, directory: join(directory, `${id}`) })
@@ -67,7 +77,8 @@ t.test('the commands for records are exact on Apache Kafka', async (t) => {
     await run(`${alter} --add-config consumer_byte_rate=200000`)
     for (const line of ['export one', 'consume one -e -g g']) {
       const { stdout, stderr } = await run(line)
-      t.strictSame([idsIn(stdout), stderr], [expected, ''], line)
+      t.strictSame(idsIn(stdout), expected, line)
+      t.equal(stderr.replace(/^exported \d+ records\n/gm, ''), '', 'stderr has only the progress')
     }
     t.equal((await run('consume one -e -g g')).stdout, '')
     await run(`${alter} --delete-config consumer_byte_rate`)
