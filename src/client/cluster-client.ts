@@ -419,8 +419,8 @@ export class ClusterClient implements Brokers {
     { nodeId, host, port }: BrokerAddress,
     cause: NetworkError,
   ): Promise<Error> {
-    const probes = this.#isAnyReached ? [] : this.addresses.map((each) => this.probe(each))
-    this.#isAnyReached ||= (await Promise.all(probes)).includes(undefined)
+    if (!this.#isAnyReached) await Promise.all(this.addresses.map((each) => this.probe(each)))
+    this.#isAnyReached ||= this.addresses.some((each) => this.#to(each).hasConnected)
     const where = addressText({ host, port })
     if (this.#isAnyReached) {
       const message = `broker ${nodeId} is unreachable at ${where} (${cause.message})`

@@ -49,6 +49,8 @@ const LOOPBACK = { host: '127.0.0.1', port: 0 }
  * The node responds in request order, so long polls such as Fetch need a transport of their own.
  */
 export class SocketTransport implements NodeClient {
+  /** Whether any connection has completed its setup. */
+  hasConnected = false
   readonly #options: SocketTransportOptions
   readonly #address: NetworkAddress
   #connection: SocketConnection | undefined
@@ -145,6 +147,7 @@ export class SocketTransport implements NodeClient {
     return this.#connect({
       delayMs: this.#reconnectAtMs - clock.monotonicMs(),
       onReady: () => {
+        this.hasConnected = true
         this.#failures = 0
       },
       onClose: () => {

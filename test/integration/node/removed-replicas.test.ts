@@ -1,9 +1,9 @@
-import { skipOnWindows } from '../../support/platform.js'
 import fs from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import { startCluster } from '../../../src/index.js'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
+import { skipOnWindows } from '../../support/platform.js'
 import { request } from '../../support/samsa-command.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 
@@ -52,15 +52,19 @@ for (const removal of ['deleteTopic', 'reassign'] as const) {
   })
 }
 
-t.test('a linked log becomes a stray link', skipOnWindows('symbolic links need a privilege'), async (t) => {
-  const { path, deleteTopic, logsAfterStart, readStraySegment } = await withStoppedBroker(t)
-  const target = join(temporaryDirectory(t), 'target')
-  fs.renameSync(path('orders-0'), target)
-  fs.symlinkSync(target, path('orders-0'))
-  await deleteTopic()
-  t.strictSame(await logsAfterStart(), ['orders-0-stray'])
-  t.strictSame(readStraySegment(), fs.readFileSync(join(target, SEGMENT)))
-})
+t.test(
+  'a linked log becomes a stray link',
+  skipOnWindows('symbolic links need a privilege'),
+  async (t) => {
+    const { path, deleteTopic, logsAfterStart, readStraySegment } = await withStoppedBroker(t)
+    const target = join(temporaryDirectory(t), 'target')
+    fs.renameSync(path('orders-0'), target)
+    fs.symlinkSync(target, path('orders-0'))
+    await deleteTopic()
+    t.strictSame(await logsAfterStart(), ['orders-0-stray'])
+    t.strictSame(readStraySegment(), fs.readFileSync(join(target, SEGMENT)))
+  },
+)
 
 t.test('a start completes a removal that release 0.6.0 left unfinished', async (t) => {
   const { path, deleteTopic, logsAfterStart } = await withStoppedBroker(t)

@@ -31,6 +31,7 @@ const FORMER_FAILURES = {
   'Ctrl-C closes the connections of a poll': 446,
   "records are deleted before a group's first fetch": 491,
   'a retry goes to a broker that has stopped responding': 595,
+  'the first request to every broker fails': 20954,
 }
 for (const [name, seed] of Object.entries(FORMER_FAILURES)) {
   t.test(name, (t) => t.resolves(simulateCommand(seed)))
