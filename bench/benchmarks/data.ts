@@ -7,7 +7,7 @@ import type { MessagePage } from '../../src/console/topics/message-page.js'
 import { spawnTool } from '../../test/support/apache-kafka/apache-kafka.js'
 import { freePort } from '../../test/support/ports.js'
 import type { Benchmark } from '../support/benchmark.js'
-import { ENVIRONMENT, samsaWith } from '../support/brokers.js'
+import { type Build, type Contender, ENVIRONMENT, starterOf } from '../support/brokers.js'
 import { killOnExit } from '../support/children.js'
 import { createTopic, deleteTopic } from '../support/load/requests.js'
 import { firstPartitions, trackEndOffsets } from '../support/load/verify.js'
@@ -26,10 +26,15 @@ const eventOf = (id: number) => ({
   at: new Date(1_768_471_200_000 + id * 1000).toISOString(),
 })
 
-interface Setup {
-  readonly port: number
+interface Files {
   readonly count: number
   readonly path: (name: string) => string
+}
+
+interface Setup extends Files {
+  readonly build: Build
+  readonly port: number
+  readonly consolePort: number
 }
 
 type Task = 'json' | 'csv' | 'avro' | 'export' | 'filter' | 'search'
@@ -43,52 +48,58 @@ const figuresOf = (seconds: Readonly<Record<Task, number>>): Figures => ({
   'console search (the same), s': seconds.search,
 })
 
-/** Times the data commands and their peers as whole processes, against one samsa broker. */
-export const dataCommands: Benchmark = async ({
-  directory,
-  amount,
-  rounds,
-  report,
-  builds,
-  tunedKafka,
-}) => {
-  const consolePort = await freePort()
-  const broker = await samsaWith('samsa', '--console-port', String(consolePort))(directory)
-  const setup = {
-    port: broker.port,
-    count: amount(EVENTS, 1000),
-    path: (name: string) => join(directory, name),
-  }
-  const samsa = (...args: string[]) =>
-    run(process.execPath, builds[0]!.command, ...args, '--bootstrap', `127.0.0.1:${broker.port}`)
-  const { path, count } = setup
-  const imported = (file: string, ...options: string[]) =>
-    timeWrite(setup, (topic) => samsa('import', topic, path(file), ...options))
+/** Times the data commands and their peers as whole processes. Each build uses its own broker. */
+export const dataCommands: Benchmark = async (options) => {
+  const { directory, amount, rounds, report, builds, tunedKafka } = options
+  const files = { count: amount(EVENTS, 1000), path: (name: string) => join(directory, name) }
+  writeFiles(files)
+  const brokers: Contender[] = []
+  const setups: Setup[] = []
   try {
-    writeFiles(setup)
-    await samsa('schemas', 'register', 'event', path('event.avsc'))
-    await samsa('import', TOPIC, path('events.jsonl'))
+    for (const build of builds) {
+      const consolePort = await freePort()
+      const start = starterOf(build, '--console-port', String(consolePort))
+      const broker = await start(files.path(build.name))
+      brokers.push(broker)
+      const setup = { ...files, build, port: broker.port, consolePort }
+      await runSamsa(setup, 'schemas', 'register', 'event', files.path('event.avsc'))
+      await runSamsa(setup, 'import', TOPIC, files.path('events.jsonl'))
+      setups.push(setup)
+    }
     for (let round = 0; round < rounds; round++) {
-      const seconds = {
-        json: await imported('events.jsonl'),
-        csv: await imported('events.csv'),
-        avro: await imported('events.jsonl', '--value-subject', 'event'),
-        export: await time(() => samsa('export', TOPIC, path('export.jsonl'))),
-        filter: await timeMatch(() =>
-          samsa('records', TOPIC, '--filter', `id=${WANTED_ID}`, '-f', '%s\\n'),
-        ),
-        search: await timeMatch(() => searchInConsole(consolePort)),
-      }
-      requireLines(readFileSync(path('export.jsonl'), 'utf8'), count)
-      report.add('samsa', figuresOf(seconds))
-      if (tunedKafka !== undefined) report.add('peer', await measurePeers(setup))
+      for (const setup of setups) report.add(setup.build.name, await measureSamsa(setup))
+      if (tunedKafka !== undefined) report.add('peer', await measurePeers(setups[0]!))
     }
   } finally {
-    await broker.stop()
+    for (const broker of brokers) await broker.stop()
   }
 }
 
-function writeFiles({ count, path }: Setup): void {
+function runSamsa({ build, port }: Setup, ...args: string[]): Promise<string> {
+  const all = [...args, '--bootstrap', `127.0.0.1:${port}`]
+  if (build.dist === undefined) return run(build.command, ...all)
+  return run(process.execPath, build.command, ...all)
+}
+
+async function measureSamsa(setup: Setup): Promise<Figures> {
+  const { path, count, consolePort } = setup
+  const imported = (file: string, ...options: string[]) =>
+    timeWrite(setup, (topic) => runSamsa(setup, 'import', topic, path(file), ...options))
+  const seconds = {
+    json: await imported('events.jsonl'),
+    csv: await imported('events.csv'),
+    avro: await imported('events.jsonl', '--value-subject', 'event'),
+    export: await time(() => runSamsa(setup, 'export', TOPIC, path('export.jsonl'))),
+    filter: await timeMatch(() =>
+      runSamsa(setup, 'records', TOPIC, '--filter', `id=${WANTED_ID}`, '-f', '%s\\n'),
+    ),
+    search: await timeMatch(() => searchInConsole(consolePort)),
+  }
+  requireLines(readFileSync(path('export.jsonl'), 'utf8'), count)
+  return figuresOf(seconds)
+}
+
+function writeFiles({ count, path }: Files): void {
   const events = Array.from({ length: count }, (_, id) => eventOf(id))
   const fields = Object.entries(TYPES).map(([name, type]) => ({ name, type }))
   writeFileSync(path('events.jsonl'), events.map((each) => JSON.stringify(each)).join('\n'))

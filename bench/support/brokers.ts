@@ -91,10 +91,14 @@ async function startSamsa(
 }
 
 /** Returns a starter that passes additional CLI options. */
-export const samsaWith =
-  (name: string, ...options: string[]): Starter =>
+export const starterOf =
+  (build: Build, ...options: string[]): Starter =>
   (directory, more, port) =>
-    startSamsa(packaged(name, DIST), directory, more, port, options)
+    startSamsa(build, directory, more, port, options)
+
+/** Returns a starter for the build under test. */
+export const samsaWith = (name: string, ...options: string[]): Starter =>
+  starterOf(packaged(name, DIST), ...options)
 
 /** Startup is timed from the launch of the process, so it excludes formatting the directory. */
 const apacheKafka =
@@ -115,11 +119,7 @@ export const tunedKafka: Starter = apacheKafka('Kafka, tuned JVM', false)
 
 /** Returns a starter for each build, followed by one for Apache Kafka. */
 export function startersOf(builds: readonly Build[]): readonly Starter[] {
-  const samsa = builds.map(
-    (build): Starter =>
-      (directory, more, port) =>
-        startSamsa(build, directory, more, port),
-  )
+  const samsa = builds.map((build) => starterOf(build))
   return [...samsa, apacheKafka(APACHE_KAFKA, true)]
 }
 
