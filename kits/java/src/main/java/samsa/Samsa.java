@@ -1,7 +1,5 @@
 package samsa;
 
-import static samsa.ControlClient.name;
-
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -127,14 +125,7 @@ public final class Samsa
   }
 
   private void load(Seed seed) {
-    if (seed.fitsOneRequest()) {
-      try {
-        control.send("POST", "/seed?topic=" + name(seed.topic()), seed.content(), seed.mediaType());
-        return;
-      } catch (SamsaException e) {
-        if (!"SEED_NAMES_FILES".equals(e.code)) throw e;
-      }
-    }
+    if (seed.trySend(control)) return;
     seed.upload(control.url(), control.token());
     uploaded.add(seed);
   }

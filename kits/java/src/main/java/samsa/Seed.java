@@ -43,8 +43,20 @@ record Seed(String content, String mediaType, String topic, Path file) {
     return equals(new Seed(other.content, other.mediaType, other.topic, file));
   }
 
-  boolean fitsOneRequest() {
+  private boolean fitsOneRequest() {
     return content != null && content.getBytes(StandardCharsets.UTF_8).length <= MAX_BODY_BYTES;
+  }
+
+  /** Sends the seed in one request. Returns false if it needs {@link #upload} instead. */
+  boolean trySend(ControlClient control) {
+    if (!fitsOneRequest()) return false;
+    try {
+      control.send("POST", "/seed?topic=" + ControlClient.name(topic), content, mediaType);
+      return true;
+    } catch (SamsaException e) {
+      if (!"SEED_NAMES_FILES".equals(e.code)) throw e;
+      return false;
+    }
   }
 
   /** Runs {@code samsa seed}, which accepts every seed but takes longer than a request. */
