@@ -107,6 +107,7 @@ export class ClusterClient implements Brokers {
   /** Whether any broker has been reached at its advertised address. */
   #isAnyReached = false
   #isConnected = false
+  #otherBootstrap: readonly NetworkAddress[] = []
 
   private constructor(
     private readonly first: SocketTransport,
@@ -138,6 +139,7 @@ export class ClusterClient implements Brokers {
           throw error
         })
         brokers.#isConnected = true
+        brokers.#otherBootstrap = bootstrap.filter((each) => each !== address)
         return brokers
       } catch (error) {
         brokers.close()
@@ -243,7 +245,7 @@ export class ClusterClient implements Brokers {
     ...request: Parameters<typeof this.client.send<V, I, RV, RI>>
   ): Promise<RV> {
     if (this.#hasTimedOut) await this.#findResponsiveBroker()
-    const others = this.addresses.map((broker) => this.#to(broker))
+    const others = this.#knownNodes()
     const responsive = this.#brokers.get(this.#responsiveId ?? -1)
     const preferred = responsive === undefined ? this.first : this.#to(responsive)
     const nodes = [...new Set([preferred, this.first, ...others])].sort(
@@ -264,6 +266,12 @@ export class ClusterClient implements Brokers {
     if (!this.#isConnected) throw failure
     const message = `all brokers are unreachable (${failure!.message})`
     throw new KafkaError(ErrorCode.BROKER_NOT_AVAILABLE, message, { cause: failure })
+  }
+
+  /** After a Metadata response without brokers, only the bootstrap servers are known. They have no node ids. */
+  #knownNodes(): SocketTransport[] {
+    if (this.#brokers.size > 0) return this.addresses.map((broker) => this.#to(broker))
+    return this.#otherBootstrap.map((address, index) => this.#clients.to(-1 - index, address))
   }
 
   /** Probes all brokers at once, because the bootstrap address may be that of the unresponsive one. */

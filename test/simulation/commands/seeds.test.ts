@@ -32,6 +32,7 @@ const FORMER_FAILURES = {
   "records are deleted before a group's first fetch": 491,
   'a retry goes to a broker that has stopped responding': 595,
   'the first request to every broker fails': 20954,
+  'the bootstrap broker dies after a Metadata response without brokers': 30996,
 }
 for (const [name, seed] of Object.entries(FORMER_FAILURES)) {
   t.test(name, (t) => t.resolves(simulateCommand(seed)))
