@@ -5,6 +5,8 @@ import { summarizeRecords } from './sent-records.js'
 
 /** The value of an offset or a time before its event. */
 export const NEVER = -1
+/** Number of deliveries of one offset that count as a loop. */
+export const LOOP_DELIVERIES = 5
 
 /** A connection's progress in one partition since the last reset. Times are monotonic, in ms. */
 export class ReadHistory {
@@ -23,7 +25,8 @@ export class ReadHistory {
   /** The offset to which the consumer last returned, and the number of times that it did. */
   repeatedOffset = NEVER
   repeats = 0
-  repeatedMs = NEVER
+  /** The times of the last {@link LOOP_DELIVERIES} of those returns, oldest first. */
+  repeatTimesMs: readonly number[] = []
   /** The time of the first fetch. */
   firstMs = NEVER
   /** The time of the first Fetch that no longer included the partition. */
@@ -44,6 +47,11 @@ export class ReadHistory {
   hasOverlap = false
   #deliveredEndOffset = NEVER
   #previousOffset = NEVER
+  /** The latest fetch of records that had been delivered. Unlike a repeat, it can start within the last response. */
+  #retriedOffset = NEVER
+  #retriedMs = NEVER
+  /** The time of the last retry that was followed by one at a higher offset. */
+  #passedRetryMs = NEVER
 
   constructor(readonly position: FetchPosition) {}
 
@@ -62,6 +70,15 @@ export class ReadHistory {
 
   get isFetched(): boolean {
     return this.position.isFetched
+  }
+
+  get repeatedMs(): number {
+    return this.repeatTimesMs.at(-1) ?? NEVER
+  }
+
+  /** Returns the time of the last retry at an offset that the consumer has since passed. */
+  recoveredMs(committed: number | null): number {
+    return this.#retriedOffset < (committed ?? NEVER) ? this.#retriedMs : this.#passedRetryMs
   }
 
   requested(): void {
@@ -98,14 +115,27 @@ export class ReadHistory {
     this.deliveredRecords += count
     this.hasOverlap ||=
       this.fetchOffset < this.#deliveredEndOffset && endOffset > this.deliveredOffset
+    if (this.fetchOffset < this.#deliveredEndOffset) this.#addRetry(nowMs)
     this.#deliveredEndOffset = endOffset
-    if (this.fetchOffset <= this.deliveredOffset) {
-      this.repeats = this.fetchOffset === this.repeatedOffset ? this.repeats + 1 : 1
-      this.repeatedOffset = this.fetchOffset
-      this.repeatedMs = nowMs
-    }
+    if (this.fetchOffset <= this.deliveredOffset) this.#addRepeat(nowMs)
     if (this.firstDeliveredMs === NEVER) this.firstDeliveredMs = nowMs
     this.deliveredOffset = this.fetchOffset
     this.deliveredMs = nowMs
+  }
+
+  #addRetry(nowMs: number): void {
+    if (this.fetchOffset > this.#retriedOffset) this.#passedRetryMs = this.#retriedMs
+    this.#retriedOffset = this.fetchOffset
+    this.#retriedMs = nowMs
+  }
+
+  #addRepeat(nowMs: number): void {
+    if (this.fetchOffset !== this.repeatedOffset) {
+      this.repeatedOffset = this.fetchOffset
+      this.repeats = 0
+      this.repeatTimesMs = []
+    }
+    this.repeats++
+    this.repeatTimesMs = [...this.repeatTimesMs, nowMs].slice(-LOOP_DELIVERIES)
   }
 }

@@ -1,10 +1,7 @@
-// Scripted clients, which can stop at an exact request.
-
 import { Kafka, logLevel } from 'kafkajs'
-import t, { type Test } from 'tap'
+import t from 'tap'
 import type { ClientsOverview } from '../../../src/console/clients/clients.js'
-import type { TestParts } from '../../../src/harness/test-brokers.js'
-import { type ClientWarning, type RunningBroker, startBroker } from '../../../src/index.js'
+import type { RunningBroker } from '../../../src/index.js'
 import { about, finding, groupSubject } from '../../../src/observe/diagnosis/finding.js'
 import { isOpen } from '../../../src/observe/diagnosis/history-view.js'
 import { listProblems } from '../../../src/observe/diagnosis/problems.js'
@@ -13,119 +10,11 @@ import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { assertMatch } from '../../support/assert-match.js'
 import { commandLine } from '../../support/command-line.js'
 import { diagnoseLater } from '../../support/problems.js'
-import { fetchBody } from '../../support/requests/fetch-requests.js'
-import {
-  ASSIGNMENT,
-  joinBody,
-  OTHER_METADATA,
-  PROTOCOL_METADATA,
-} from '../../support/requests/group-requests.js'
-import { statelessTopology, streamsBody } from '../../support/requests/streams-requests.js'
+import { OTHER_METADATA, PROTOCOL_METADATA } from '../../support/requests/group-requests.js'
 import { addBody, initBody, producerOf } from '../../support/requests/transaction-requests.js'
 import { until } from '../../support/until.js'
 import { WireClient } from '../../support/wire-client.js'
-
-const END = 5
-const records = Array.from({ length: END }, () => ({ value: 'x' }))
-const historyOf = (broker: RunningBroker) =>
-  (broker as unknown as { parts: TestParts }).parts.instruments.histories()[0]!
-const idsOf = (all: readonly { readonly id: string }[]) => all.map(({ id }) => id)
-
-async function start(t: Test): Promise<RunningBroker> {
-  const seed = { topics: { a: { records }, b: { records } } }
-  const broker = await startBroker({ clock: 'virtual', controlPort: 0, seed })
-  t.teardown(() => broker.close())
-  return broker
-}
-
-/** A client of the topic `a`, whose client id is its group id. */
-class Client {
-  readonly #wire: WireClient
-  #member = { memberId: '', generationId: -1 }
-
-  constructor(
-    private readonly broker: RunningBroker,
-    private readonly groupId: string,
-  ) {
-    this.#wire = WireClient.to(broker.bootstrapServers)
-  }
-
-  async send(apiKey: number, version: number, body: object = {}): Promise<Record<string, unknown>> {
-    const request = { groupId: this.groupId, ...this.#member, ...body }
-    const outcome = await this.#wire.send(apiKey, version, request, { clientId: this.groupId })
-    if (outcome.kind !== 'response') throw new Error(`No response: ${outcome.kind}`)
-    return outcome.body
-  }
-
-  async join(more: object = {}): Promise<this> {
-    await until(
-      async () => !(await this.send(ApiKey.FindCoordinator, 1, { key: this.groupId })).errorCode,
-    )
-    await until(async () => {
-      const joined = await this.send(
-        ApiKey.JoinGroup,
-        3,
-        joinBody(this.groupId, { memberId: this.#member.memberId, ...more }),
-      )
-      this.#member = {
-        memberId: joined.memberId as string,
-        generationId: joined.generationId as number,
-      }
-      return !joined.errorCode
-    })
-    await this.send(ApiKey.SyncGroup, 2, {
-      assignments: [{ ...this.#member, assignment: ASSIGNMENT }],
-    })
-    return this
-  }
-
-  /** Joins a group that has members, which then rejoin. */
-  async joinWith(others: readonly Client[], own: object = {}, theirs: object = {}): Promise<this> {
-    const countMembers = async () =>
-      (await this.broker.group(this.groupId).describe()).members.length
-    const joining = this.join(own)
-    await until(async () => (await countMembers()) > others.length)
-    await Promise.all(others.map((each) => each.join(theirs)))
-    return joining
-  }
-
-  async fetch(fetchOffset: number): Promise<void> {
-    await this.send(ApiKey.Fetch, 11, fetchBody(11, { topic: 'a' }, [{ fetchOffset }]))
-  }
-
-  /** Fetches from an offset to the end, and commits. */
-  async consume(from: number, committedOffset: number): Promise<void> {
-    await this.fetch(from)
-    await this.commit(committedOffset)
-    await this.fetch(END)
-  }
-
-  async commit(offset: number): Promise<void> {
-    const committedOffset = BigInt(offset)
-    await this.send(ApiKey.OffsetCommit, 5, {
-      generationIdOrMemberEpoch: this.#member.generationId,
-      topics: [{ name: 'a', partitions: [{ partitionIndex: 0, committedOffset }] }],
-    })
-  }
-
-  /** @param idleMs delays the recorded time of the departure */
-  async leave(idleMs = 0): Promise<void> {
-    await this.send(ApiKey.LeaveGroup, 1)
-    await this.disconnect()
-    const member = historyOf(this.broker).members.all.find(
-      ({ memberId }) => memberId === this.#member.memberId,
-    )!
-    member.leftMs! += idleMs
-  }
-
-  async disconnect(): Promise<void> {
-    const open = historyOf(this.broker).connections.filter(
-      (each) => isOpen(each) && each.clientId === this.groupId,
-    )
-    this.#wire.close()
-    await until(() => !open.every(isOpen))
-  }
-}
+import { Client, END, historyOf, idsOf, records, start } from './scripted-client.js'
 
 t.test('metadata probes evict each other, but no producer', async (t) => {
   const broker = await start(t)
@@ -326,34 +215,6 @@ t.test('a restart for a reset of the offsets is not a repeated join', async (t) 
   t.notOk(idsOf((await diagnoseLater(broker)).notes).includes('repeated-joins:group:app'))
 })
 
-t.test('a loop at a compressed batch names the codec, and its remedy skips nothing', async (t) => {
-  const seed = { topics: { a: { configs: { 'compression.type': 'snappy' }, records } } }
-  await using broker = await startBroker({ seed })
-  const client = await new Client(broker, 'app').join()
-  for (let i = 0; i < 5; i++) await client.fetch(0)
-  assertMatch(t, await diagnoseLater(broker), {
-    problems: [{ rule: 'consumer-loop', cause: /snappy codec/, remedy: /^Install(?!.*skip)/ }],
-    activity: [{ text: /compressed with snappy/ }],
-  })
-})
-
-t.test('a loop in a streams group is a problem and a warning', async (t) => {
-  const broker = await start(t)
-  const client = new Client(broker, 'app')
-  const join = streamsBody('app', 'm', { topology: statelessTopology('a') })
-  await client.send(ApiKey.FindCoordinator, 1, { key: 'app' })
-  await until(async () => !(await client.send(ApiKey.StreamsGroupHeartbeat, 0, join)).errorCode)
-  await client.send(ApiKey.OffsetFetch, 5, { topics: [{ name: 'a', partitionIndexes: [0] }] })
-  for (let i = 0; i < 4; i++) await client.fetch(0)
-  t.strictSame((await diagnoseLater(broker)).problems, [])
-  await client.fetch(0)
-  assertMatch(t, (await diagnoseLater(broker)).problems, [
-    { id: 'consumer-loop:group:app', remedy: /never processes that record/ },
-  ])
-  const response = await fetch(`${broker.controlUrl}/journal/warnings`)
-  assertMatch(t, await response.json(), { warnings: [{ kind: 'consumer-loop' }] })
-})
-
 t.test('another group with the same client id does not hide a missing topic', async (t) => {
   const broker = await start(t)
   const problemsAfter = async (groupId: string, topic: string): Promise<readonly string[]> => {
@@ -372,30 +233,6 @@ t.test('another group with the same client id does not hide a missing topic', as
   t.strictSame(await problemsAfter('shipping', 'a'), missing)
   t.strictSame(await problemsAfter('billing', 'a'), [])
 })
-
-for (const version of [11, 13]) {
-  t.test(`the warning about a loop with Fetch v${version} outlasts its topic`, async (t) => {
-    const broker = await start(t)
-    for (const groupId of ['stuck', 'recovered']) {
-      const client = await new Client(broker, groupId).join()
-      const { topics } = await client.send(ApiKey.Metadata, 12, { topics: [{ name: 'a' }] })
-      const { topicId } = (topics as { topicId: string }[])[0]!
-      const body = fetchBody(version, version < 13 ? { topic: 'a' } : { topicId }, [{}])
-      for (let i = 0; i < 5; i++) await client.send(ApiKey.Fetch, version, body)
-      if (groupId === 'recovered') await client.commit(END)
-    }
-    for (const action of ['describe', 'delete', 'create']) {
-      await commandLine(t).run(['topics', action, 'a', '-b', broker.bootstrapServers])
-      const response = await fetch(`${broker.controlUrl}/journal/warnings`)
-      const { warnings } = (await response.json()) as { warnings: ClientWarning[] }
-      t.strictSame(
-        warnings.map(({ kind, subject }) => [kind, subject]),
-        [['consumer-loop', 'stuck a']],
-        action,
-      )
-    }
-  })
-}
 
 t.test('the JSON of a client with a sentence has the finding at-end', async (t) => {
   const broker = await start(t)

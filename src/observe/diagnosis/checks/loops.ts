@@ -1,5 +1,6 @@
 import { partitionName, type TopicPartition } from '../../../protocol/topic-partition.js'
 import type { MemberHistory } from '../../history/member-history.js'
+import { LOOP_DELIVERIES, NEVER } from '../../history/read-history.js'
 import { ago, type ConsumedPartition, type Evidence, PROBLEM_MS, recordAt } from '../evidence.js'
 import { about, finding, groupSubject, type SubjectFinding } from '../finding.js'
 import { clientName, type HistoryView, type Reader } from '../history-view.js'
@@ -7,8 +8,6 @@ import { newCodec } from '../new-codec.js'
 import { checkCodec } from '../remedies/consumers.js'
 import { streamsPartitions } from '../streams-partitions.js'
 
-/** Number of deliveries of one offset that count as a loop. */
-const LOOP_DELIVERIES = 5
 /** Number of returns to one offset that are worth a note after the group has moved on. */
 const MIN_RETRIES = 2
 
@@ -28,7 +27,7 @@ export interface Loop<Place extends OwnedPartition = OwnedPartition> {
 }
 
 export async function* consumerLoops(evidence: Evidence): AsyncIterable<SubjectFinding> {
-  const places = [...evidence.consumed, ...streamsPartitions(evidence)]
+  const places = currentPartitions(evidence, evidence.history)
   for (const loop of findLoops(places, evidence.history, evidence.nowMs - PROBLEM_MS)) {
     const { place, offset, member, reader } = loop
     const { deliveredMs, highestFetchOffset } = reader.read
@@ -47,6 +46,23 @@ export async function* consumerLoops(evidence: Evidence): AsyncIterable<SubjectF
       advice: codec ? codecAdvice(codec) : undefined,
     }
   }
+}
+
+/** Returns the consumed partitions whose state describes the records that their group received. */
+export const currentPartitions = (
+  evidence: Evidence,
+  history: HistoryView,
+): readonly ConsumedPartition[] =>
+  [...evidence.consumed, ...streamsPartitions(evidence)].filter(
+    (place) => !isRecreated(place, history),
+  )
+
+/** Whether a group received all its records from an earlier topic with the same name. */
+function isRecreated(place: OwnedPartition, history: HistoryView): boolean {
+  const deliveredMs = place.owners
+    .flatMap((member) => history.readersFor(member, place))
+    .reduce((latestMs, { read }) => Math.max(latestMs, read.deliveredMs), 0)
+  return history.isCreatedAfter(place, deliveredMs)
 }
 
 /** Omits the command that skips the record, which is valid if only the codec is missing. */
@@ -68,6 +84,7 @@ export function* findLoops<Place extends OwnedPartition>(
   history: HistoryView,
   sinceMs = Number.NEGATIVE_INFINITY,
 ): Iterable<Loop<Place>> {
+  const recoveries = new Map<MemberHistory, number>()
   for (const place of places) {
     const { owners, committed, lag } = place
     if (lag === 0) continue
@@ -82,6 +99,10 @@ export function* findLoops<Place extends OwnedPartition>(
     const rebalances = Math.max(0, member.assignments - 1)
     if (offset < 0 || deliveries - rebalances < LOOP_DELIVERIES) continue
     if (offset !== committed && hasOtherSuspect(place, offset, places)) continue
+    // A consumer can rewind all its partitions after a failure in one, as after an aborted transaction.
+    const recoveredMs = recoveries.get(member) ?? lastRecoveredMs(member, places, history)
+    recoveries.set(member, recoveredMs)
+    if (deliveriesOf(offset, place, readers, recoveredMs) < LOOP_DELIVERIES) continue
     yield { place, offset, member, deliveries, reader: stuck ?? readers[0]! }
   }
 }
@@ -107,16 +128,38 @@ export function* retriedRecords(evidence: Evidence): Iterable<SubjectFinding> {
   }
 }
 
+/** Returns the time of a member's last successful retry in any of its partitions. */
+function lastRecoveredMs(
+  member: MemberHistory,
+  places: readonly OwnedPartition[],
+  history: HistoryView,
+): number {
+  let latestMs = NEVER
+  for (const place of places.filter(({ owners }) => owners.includes(member))) {
+    const times = history
+      .readersFor(member, place)
+      .filter(({ read }) => read.deliveredOffset >= 0)
+      .map(({ read }) => read.recoveredMs(place.committed))
+    // Any one of these connections can belong to another group with the same client id.
+    if (times.length > 0) latestMs = Math.max(latestMs, Math.min(...times))
+  }
+  return latestMs
+}
+
+/** @param sinceMs counts only the recorded returns after this monotonic time */
 function deliveriesOf(
   offset: number,
   { owners }: OwnedPartition,
   readers: readonly Reader[],
+  sinceMs?: number,
 ): number {
   const reads = readers.map(({ read }) => read)
-  const repeats = reads.reduce(
-    (sum, read) => sum + (read.repeatedOffset === offset ? read.repeats : 0),
-    0,
-  )
+  const repeats = reads
+    .filter((read) => read.repeatedOffset === offset)
+    .map(({ repeats, repeatTimesMs }) =>
+      sinceMs === undefined ? repeats : repeatTimesMs.filter((atMs) => atMs > sinceMs).length,
+    )
+    .reduce((sum, count) => sum + count, 0)
   const starts = reads.filter(
     (read) => read.startOffset === offset || read.repeatedOffset === offset,
   )

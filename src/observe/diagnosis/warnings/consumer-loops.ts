@@ -1,11 +1,11 @@
 import { partitionName } from '../../../protocol/topic-partition.js'
 import { groupBy } from '../../../util/group-by.js'
-import { describeLoop, findLoops, type OwnedPartition } from '../checks/loops.js'
+import { currentPartitions, describeLoop, findLoops, type OwnedPartition } from '../checks/loops.js'
 import type { ClientWarning } from '../client-warning.js'
 import { assignedPartitions, type Evidence } from '../evidence.js'
 import { HistoryView } from '../history-view.js'
 import type { TopicNameLookup } from '../journal-events.js'
-import { streamsMembers, streamsPartitions } from '../streams-partitions.js'
+import { streamsMembers } from '../streams-partitions.js'
 import { type Events, evidenceOf } from './evidence.js'
 
 /** Returns undefined if the brokers are unavailable. */
@@ -58,9 +58,10 @@ function* ownedPartitions(
   evidence: Evidence,
 ): Iterable<OwnedPartition> {
   const current = new Map(
-    [...evidence.consumed, ...streamsPartitions(evidence)]
-      .filter((place) => !isRecreated(place, history))
-      .map((place) => [`${partitionName(place)} ${place.group.groupId}`, place]),
+    currentPartitions(evidence, history).map((place) => [
+      `${partitionName(place)} ${place.group.groupId}`,
+      place,
+    ]),
   )
   const commits = new Map(
     events
@@ -73,12 +74,4 @@ function* ownedPartitions(
       yield current.get(key) ?? { ...place, committed: commits.get(key) ?? null, lag: null }
     }
   }
-}
-
-/** Whether a group received all its records from an earlier topic with the same name. */
-function isRecreated(place: OwnedPartition, history: HistoryView): boolean {
-  const deliveredMs = place.owners
-    .flatMap((member) => history.readersFor(member, place))
-    .reduce((latestMs, { read }) => Math.max(latestMs, read.deliveredMs), 0)
-  return history.isCreatedAfter(place, deliveredMs)
 }
