@@ -29,6 +29,8 @@ export const CLEANER_OFFSET_FILE = 'cleaner-offset-checkpoint'
 /** Exists while the high watermark checkpoint may list a log that the broker itself has removed. */
 export const REMOVAL_MARKER_FILE = '.samsa_removing'
 export const CLEAN_SHUTDOWN_FILE = '.kafka_cleanshutdown'
+/** Lists the name and the SHA-256 digest of each file that a secured broker has generated. */
+export const DIGESTS_FILE = '.samsa-generated'
 
 /** The directory of a deleted log, until its files are deleted. */
 const DELETE_DIRECTORY_SUFFIX = '-delete'

@@ -3,6 +3,7 @@ import { METADATA_TOPIC } from '../../protocol/metadata-topic.js'
 import {
   BOOTSTRAP_FILE,
   CLEAN_SHUTDOWN_FILE,
+  DIGESTS_FILE,
   logDirectoryName,
   META_PROPERTIES_FILE,
   PARTITION_METADATA_FILE,
@@ -10,7 +11,7 @@ import {
   TEMPORARY_SUFFIX,
 } from '../file-names.js'
 
-/** Entries that an unformatted directory may contain: locks, and those of a new file system or a checkout. */
+/** Entries that an unformatted directory may contain: the hidden files of a node, and those of a new file system or a checkout. */
 const UNFORMATTED_FILES: readonly string[] = [
   '.DS_Store',
   '.gitignore',
@@ -20,6 +21,7 @@ const UNFORMATTED_FILES: readonly string[] = [
   '.samsa.sock',
   'lost+found',
   CLEAN_SHUTDOWN_FILE,
+  DIGESTS_FILE,
   REMOVAL_MARKER_FILE,
   `${META_PROPERTIES_FILE}${TEMPORARY_SUFFIX}`,
 ]

@@ -4,9 +4,7 @@ import { writePrivateFile } from '../../../env/disk/host-files.js'
 import { NodeDisk } from '../../../env/disk/node-disk.js'
 import type { Logger } from '../../../env/logger.js'
 import { parseProperties, propertiesText } from '../../../protocol/java/properties.js'
-
-/** Lists the name and the SHA-256 digest of each generated file. */
-const DIGESTS_FILE = '.samsa-generated'
+import { DIGESTS_FILE } from '../../../storage/file-names.js'
 
 /** Recognizes a file of a release up to 0.6, which recorded no digests. */
 export type EarlierVersionTest = (existing: Buffer, content: Buffer) => boolean

@@ -23,13 +23,18 @@ const TRUSTSTORE_MAC_BYTES = 63
 const JOIN_HEADER = '\n# Append to the server.properties of each joining node. Contains secrets.\n'
 /** The first line of a client file, whose ports can change with each start. */
 const LOCAL_ADDRESSES = /^bootstrap\.servers=((localhost|127\.0\.0\.1):\d+,?)+/
+/** The server's key and certificate, which each start generates. */
+const SERVER_IDENTITY = /^ssl\.keystore\.(key|certificate\.chain)=.*/gm
 
 const isExtended: EarlierVersionTest = (existing, content) => `${content}`.startsWith(`${existing}`)
-const hasJoinHeader: EarlierVersionTest = (existing) => `${existing}`.startsWith(JOIN_HEADER)
 const hasSameCertificate: EarlierVersionTest = (existing, content) =>
   existing.subarray(0, -TRUSTSTORE_MAC_BYTES).equals(content.subarray(0, -TRUSTSTORE_MAC_BYTES))
-const hasSameLogin: EarlierVersionTest = (existing, content) =>
-  `${existing}`.replace(LOCAL_ADDRESSES, '') === `${content}`.replace(LOCAL_ADDRESSES, '')
+const isEqualExcept =
+  (pattern: RegExp): EarlierVersionTest =>
+  (existing, content) =>
+    `${existing}`.replace(pattern, '') === `${content}`.replace(pattern, '')
+const hasSameLogin = isEqualExcept(LOCAL_ADDRESSES)
+const hasSameJoinSettings = isEqualExcept(SERVER_IDENTITY)
 
 /**
  * Writes the generated passwords, the certificate authority and the settings for joining nodes, readable
@@ -51,7 +56,7 @@ export async function writeCredentials(
     files.write(TRUSTSTORE_FILE, truststore(certificate, TRUSTSTORE_PASSWORD), hasSameCertificate)
   }
   if (node?.joining === undefined) return undefined
-  return files.write(JOIN_FILE, JOIN_HEADER + propertiesText(node.joining), hasJoinHeader)
+  return files.write(JOIN_FILE, JOIN_HEADER + propertiesText(node.joining), hasSameJoinSettings)
 }
 
 /**
