@@ -48,12 +48,14 @@ function obsoleteCommits(
   written: readonly PartitionEnd[],
 ): Doubt[] {
   const committed = new Map(report.offsets.map((each) => [partitionName(each), each.offset]))
-  const names = written
-    .filter((end) => watch.isRepositioning(groupId, end, committed.get(partitionName(end))))
-    .map(partitionName)
-  if (names.length === 0) return []
+  const obsolete = written.filter((end) =>
+    watch.isRepositioning(groupId, end, committed.get(partitionName(end))),
+  )
+  if (obsolete.length === 0) return []
+  const names = obsolete.map(partitionName)
+  const mayBeDeliberate = obsolete.every((end) => watch.mayBeDeliberate(groupId, end))
   const text = `Group ${groupId} may not have processed ${listed(names)}: its committed offset is its position from before the topic was recreated. Use the reset keep-topics, or create the consumer in each test`
-  return [{ text, canEnd: true, level: 'warnings' }]
+  return [{ text, canEnd: true, level: mayBeDeliberate ? 'notices' : 'warnings' }]
 }
 
 /** A share group has no lag in a partition until its first fetch sets the start offset. */

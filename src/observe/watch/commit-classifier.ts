@@ -99,8 +99,12 @@ export class CommitClassifier {
       hasRequestedOffsets || connection.peer === peer || this.watch.mayFetchFor(connection, client)
     const readers = this.#namesakes(client, partition).filter(isOwn)
     const kept = this.evidence.kept.of(client, partition).filter(isOwn)
-    if ([...readers, ...kept].some(({ connection }) => connection.isOpen))
-      this.#committers.add(peer)
+    // An admin client can set an offset while a consumer of a deleted topic is still connected.
+    const isOnlyCommitting = this.watch.connection(peer) === undefined
+    const consumers = isOnlyCommitting
+      ? readers.filter(({ position }) => position.isConfirmed)
+      : [...readers, ...kept]
+    if (consumers.some(({ connection }) => connection.isOpen)) this.#committers.add(peer)
     const hasReached = ({ position }: Reader): boolean =>
       position.runs.some(({ from, endOffset }) => from <= offset && offset <= endOffset)
     // A consumer that has reconnected can commit its position before it fetches again.

@@ -69,12 +69,20 @@ export class DeliveryWatch implements RequestInterceptor {
 
   /** Whether a group continued at an offset because it was its position in a deleted topic. */
   isKeptPosition(groupId: string, partition: WatchedPartition, offset: number): boolean {
+    if (this.mayBeDeliberate(groupId, partition)) return false
     const { clientIds, assignedAt } = this.evidence.group(groupId)
     const { obsolete = 0 } = this.evidence.commitsOf(groupId, partition) ?? {}
     if (this.commitsWithoutMembers(groupId) && offset <= obsolete) return true
     return [...clientIds]
       .flatMap((clientId) => this.evidence.kept.of({ groupId, clientId }, partition))
       .some((each) => each.offset === offset && each.wasOpen && each.at >= assignedAt)
+  }
+
+  /** Whether an admin client may have set a group's latest offset, and no consumer has fetched from the new topic. */
+  mayBeDeliberate(groupId: string, partition: WatchedPartition): boolean {
+    const { undecided, latest } = this.evidence.commitsOf(groupId, partition) ?? {}
+    if (undecided === undefined || undecided !== latest) return false
+    return !this.readersOf(groupId, partition).some(({ position }) => position.isConfirmed)
   }
 
   /** Whether a group's offset is obsolete, and its consumer has to find a new position. */

@@ -2,6 +2,8 @@
 
 import t, { type Test } from 'tap'
 import { Admin } from '../../../src/admin/admin.js'
+import { commitOffsets } from '../../../src/client/group-offsets.js'
+import { ClientProcess } from './client-process.js'
 import { type Behaviour, ModelConsumer, Truth } from './model-consumer.js'
 import { PARTITIONS, World } from './world.js'
 
@@ -156,3 +158,36 @@ scenario('a topic that is never committed does not delay the wait', async (t, wo
   t.equal(world.passedMs, startMs)
   t.match(world.warnings.join(), /may not have processed orders/)
 })
+
+/** Sets the offset with an admin client that has the consumer's client id. */
+async function alterOffset(world: World, offset: number): Promise<void> {
+  const admin = new ClientProcess(world, 'admin', { ...JAVA, layout: 'single' })
+  const offsets = [{ topic: 'payments', partition: 0, offset }]
+  await admin.findCoordinator('billing')
+  await commitOffsets({ coordinator: () => admin }, { groupId: 'billing' }, offsets)
+  admin.exit()
+}
+
+for (const fetches of ['names', 'sessions'] as const) {
+  for (const [offset, expected] of [
+    [2, /^$/],
+    [3, /may not have processed payments-0/],
+  ] as const) {
+    scenario(
+      `an admin client sets ${offset} beside an idle consumer (${fetches})`,
+      async (t, world) => {
+        const { broker } = world
+        const consumer = consume(world, { protocol: 'assign', fetches })
+        const values = ['tea', 'cake', 'soup']
+        await broker.topic('payments').produce(...values)
+        await broker.waitForProcessed('billing')
+        consumer.process.stall(600_000)
+        await broker.beginTest(STRICT)
+        await broker.topic('payments').produce(...values.slice(0, offset))
+        await alterOffset(world, offset)
+        await broker.waitForProcessed('billing')
+        t.match(world.warnings.join(), expected, 'only its old position is a notice')
+      },
+    )
+  }
+}
