@@ -15,13 +15,13 @@ const corrected =
     return () => stage.produce()
   }
 
-async function begin(producer: Producer) {
+export async function begin(producer: Producer) {
   const transaction = await producer.transaction()
   await transaction.send({ topic: 'orders', messages: [{ value: 'x' }] })
   return transaction
 }
 
-async function commitAs(stage: Stage, transactionalId: string): Promise<void> {
+export async function commitAs(stage: Stage, transactionalId: string): Promise<void> {
   await (await begin(await stage.producer({ transactionalId }))).commit()
 }
 

@@ -6,7 +6,7 @@ import { temporaryDirectory } from '../../support/teardown.js'
 import { CLUSTER_CASES } from './cluster-cases.js'
 import { CONNECTION_CASES } from './connection-cases.js'
 import { CONSUMER_CASES } from './consumer-cases.js'
-import { PRODUCER_CASES } from './producer-cases.js'
+import { begin, commitAs, PRODUCER_CASES } from './producer-cases.js'
 import { type Cases, Stage } from './stage.js'
 
 const CASES: Cases = { ...CLUSTER_CASES, ...CONNECTION_CASES, ...PRODUCER_CASES, ...CONSUMER_CASES }
@@ -48,3 +48,15 @@ for (const [rule, cases] of Object.entries(CASES)) {
     })
   }
 }
+
+t.test('producer-fenced remains after a restart that fences the other instance', async (t) => {
+  const stage = new Stage(t)
+  await stage.start()
+  const older = await stage.producer({ transactionalId: 'shop' })
+  const transaction = await begin(older)
+  await commitAs(stage, 'shop')
+  await t.rejects(transaction.commit())
+  await older.disconnect()
+  await commitAs(stage, 'shop')
+  t.match((await stage.find('producer-fenced')).findings[0]!.text, /ends 10 minutes after/)
+})

@@ -110,7 +110,7 @@ export function* failedRequests(evidence: Evidence): Iterable<SubjectFinding> {
       facts: factsFor(rule, failure, evidence),
     }
     if (!hasReplacement(failure, evidence)) yield problem
-    else if (isRecognizable(failure)) yield possiblyFixed(problem, REPLACED)
+    else if (isRecognizable(failure, evidence)) yield possiblyFixed(problem, REPLACED)
     else yield { ...problem, text: `${problem.text} ${UNRECOGNIZED}` }
   }
 }

@@ -172,10 +172,24 @@ export function hasReplacement(failure: Failure, { history }: Evidence): boolean
   return later.some((each) => hasSucceeded(each, apis) && isRestarted(each))
 }
 
-/** Whether a client id or a group distinguishes the replacement of a failed client from other applications. */
-export function isRecognizable(failure: Failure): boolean {
+/** Whether a client id, a group or a transactional id distinguishes the replacement of a failed client from other applications. */
+export function isRecognizable(failure: Failure, evidence: Evidence): boolean {
   const { clientId, lookups } = failure.connection
-  return !isDefaultClientId(clientId) || (isTopicError(failure) && lookups.groups.size > 0)
+  if (!isDefaultClientId(clientId)) return true
+  if (ruleOf(failure) === 'producer-fenced') return hasRestartedAlone(failure, evidence)
+  return isTopicError(failure) && lookups.groups.size > 0
+}
+
+/** Whether a producer has committed with the same transactional id, after all earlier ones had disconnected. */
+function hasRestartedAlone({ transactionalId, lastMs }: Failure, { history }: Evidence): boolean {
+  if (transactionalId === undefined) return false
+  const producers = history.connections.filter((each) => each.transactionalId === transactionalId)
+  const earlier = producers.filter(({ openedMs }) => openedMs <= lastMs)
+  const endedMs = Math.max(lastMs, ...earlier.map(({ closedMs = Infinity }) => closedMs))
+  return producers.some(
+    ({ commits, succeededMs }) =>
+      commits > 0 && (succeededMs[ApiKey.InitProducerId] ?? 0) > endedMs,
+  )
 }
 
 function isTopicError(failure: Failure): boolean {

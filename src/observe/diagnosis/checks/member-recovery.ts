@@ -60,7 +60,8 @@ export function unlessRecovered(
         failures.length > 0 &&
         failures.every(
           (each) =>
-            resolve(each, evidence) || (isRecognizable(each) && hasReplacement(each, evidence)),
+            resolve(each, evidence) ||
+            (isRecognizable(each, evidence) && hasReplacement(each, evidence)),
         )
       return hasEnded ? [] : [found]
     }
