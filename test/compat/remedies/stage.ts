@@ -84,8 +84,11 @@ export class Stage {
     return diagnosis[list].find(isSought)!
   }
 
-  recovered(): Promise<Diagnosis> {
-    return this.#waitFor(({ problems }) => problems.length === 0, 'the recovery', RECOVERY_MS)
+  /** Requires a second diagnosis without problems, because the first one changes the state of the failures. */
+  async recovered(): Promise<Diagnosis> {
+    const isHealthy = ({ problems }: Diagnosis): boolean => problems.length === 0
+    await this.#waitFor(isHealthy, 'the recovery', RECOVERY_MS)
+    return this.#waitFor(isHealthy, 'a lasting recovery', RECOVERY_MS)
   }
 
   async #waitFor(

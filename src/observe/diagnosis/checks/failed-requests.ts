@@ -18,6 +18,7 @@ import {
   COMMAND_CLIENT_ID,
   hasReplacement,
   isRecognizable,
+  namedTwins,
   resolve,
   topicExists,
   topicOf,
@@ -88,7 +89,7 @@ export function* failedRequests(evidence: Evidence): Iterable<SubjectFinding> {
     const isRecent =
       evidence.nowMs - lastMs < PROBLEM_MS || (api === 'Produce' && isOpen(connection))
     if (rule === undefined || !isRecent || connection.clientId === COMMAND_CLIENT_ID) continue
-    if (hasNamedTwin(failure, evidence)) continue
+    if (namedTwins(failure, evidence).some(({ isResolved }) => !isResolved)) continue
     if (resolve(failure, evidence) || !(isInjected || isConclusive(rule, failure, evidence)))
       continue
     const hint = isInjected
@@ -113,22 +114,6 @@ export function* failedRequests(evidence: Evidence): Iterable<SubjectFinding> {
     else if (isRecognizable(failure, evidence)) yield possiblyFixed(problem, REPLACED)
     else yield { ...problem, text: `${problem.text} ${UNRECOGNIZED}` }
   }
-}
-
-/** A connection has no client id if its first request is refused. The client's other connections can have one. */
-function hasNamedTwin(
-  { connection, error, detail, lastMs }: Failure,
-  { history }: Evidence,
-): boolean {
-  if (connection.clientId !== '' || error !== undefined) return false
-  return history.failures.some(
-    (other) =>
-      other.connection.clientId !== '' &&
-      other.connection.address === connection.address &&
-      other.detail === detail &&
-      !other.isResolved &&
-      Math.abs(other.lastMs - lastMs) < SERIES_GAP_MS,
-  )
 }
 
 function ruleIn(failure: Failure, evidence: Evidence): RuleName | undefined {

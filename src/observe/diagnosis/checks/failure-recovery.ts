@@ -2,7 +2,7 @@
 
 import { ApiKey, type ApiName } from '../../../protocol/api-keys.js'
 import type { ConnectionHistory } from '../../history/connection-history.js'
-import type { Failure } from '../../history/failures.js'
+import { type Failure, SERIES_GAP_MS } from '../../history/failures.js'
 import type { Evidence } from '../evidence.js'
 import { isDefaultClientId } from '../recent-clients.js'
 import type { RuleName } from '../rules.js'
@@ -41,14 +41,32 @@ export const topicOf = ({ topic }: Failure, { history }: Evidence): string | und
 export const topicExists = (failure: Failure, evidence: Evidence): boolean =>
   evidence.metadata.topics.some(({ name }) => name === topicOf(failure, evidence))
 
+/** A connection has no client id if its first request is refused. The client's other connections can have one. */
+export function namedTwins(
+  { connection, error, detail, lastMs }: Failure,
+  { history }: Evidence,
+): readonly Failure[] {
+  if (connection.clientId !== '' || error !== undefined) return []
+  return history.failures.filter(
+    (other) =>
+      other.connection.clientId !== '' &&
+      other.connection.address === connection.address &&
+      other.detail === detail &&
+      Math.abs(other.lastMs - lastMs) < SERIES_GAP_MS,
+  )
+}
+
 /** Looks for a later success, and stores the result, because the connection that shows it can be evicted. */
 export function resolve(failure: Failure, evidence: Evidence): boolean {
-  const { api, error, connection } = failure
+  const { api, error } = failure
+  const clientIds = [failure, ...namedTwins(failure, evidence)].map(
+    ({ connection }) => connection.clientId,
+  )
   const isLookup = api === 'Metadata' && error !== undefined && isTransient(error)
   failure.isResolved ||=
     (isLookup && topicExists(failure, evidence)) ||
     evidence.history.connections.some(
-      (other) => other.clientId === connection.clientId && hasRecovered(other, failure, evidence),
+      (other) => clientIds.includes(other.clientId) && hasRecovered(other, failure, evidence),
     )
   return failure.isResolved
 }
