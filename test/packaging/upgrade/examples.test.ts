@@ -1,4 +1,4 @@
-// Runs the examples of each release with the current package and kits. Only their dependency on samsa changes.
+// Runs the examples of each release with the current package and kits. Only their dependency on samsa and their reporter change.
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import t, { type Test } from 'tap'
@@ -30,9 +30,13 @@ async function testNode(t: Test, cwd: string): Promise<void> {
   if (cwd.endsWith('jest')) {
     return npmTest(['--json', '--outputFile=report.json'], reportIn('report.json', jestTests))
   }
-  if (!cwd.endsWith('vitest')) {
-    return npmTest(['--test-reporter=junit', '--test-reporter-destination=report.xml'])
+  const reporter = ['--test-reporter=junit', '--test-reporter-destination=report.xml']
+  if (cwd.endsWith('project-file')) {
+    // Its script ends with a file name, after which Node accepts no options.
+    replaceInFile(join(cwd, 'package.json'), /node --test/, `$& ${reporter.join(' ')}`)
+    return npmTest([])
   }
+  if (!cwd.endsWith('vitest')) return npmTest(reporter)
   const node22 = await run('npx', ['-y', '-p', 'node@22', 'node', '-p', 'process.execPath'])
   const env = { PATH: `${dirname(node22.stdout.trim())}:${process.env.PATH}` }
   await mustRun('npm', ['run', 'typecheck'], { cwd, env, timeoutMs })
