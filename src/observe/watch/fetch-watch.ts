@@ -355,6 +355,8 @@ export class FetchWatch implements RequestInterceptor {
     this.#joins.set(memberId, { ...this.joinOf(memberId), at: this.now })
     for (const connection of this.connectionsOf(memberId)) {
       connection.rejoined = this.#moment
+      // Its OffsetFetch was delayed until now, and must not appear to precede the join.
+      connection.offsetsRequestedAt = this.now
       for (const each of earlier) connection.continueFrom(each)
     }
   }

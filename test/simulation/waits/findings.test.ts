@@ -191,3 +191,18 @@ for (const fetches of ['names', 'sessions'] as const) {
     )
   }
 }
+
+scenario('a rejoined member that commits before its fetch is no admin client', async (t, world) => {
+  const { broker } = world
+  const { process } = consume(world, { offsetReset: 'latest', intervalMs: 20 })
+  // Its requests arrive while the broker delays the other member's OffsetFetch.
+  consume(world, { groupId: 'audit', clientId: 'audit', intervalMs: 20 })
+  await broker.waitForAssignment('billing')
+  process.beforeRequest = async (api) => {
+    if (api === 'Fetch') await process.sleep(100)
+  }
+  process.stall(500)
+  await broker.beginTest(STRICT)
+  await broker.topic('payments').produce('tea')
+  await t.rejects(broker.waitForIdle(), /billing skipped payments-0@0/)
+})
