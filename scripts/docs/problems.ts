@@ -22,8 +22,8 @@ The broker cannot always be sure that the corrected client is the one that faile
 
 - **The remedy changes a name,** such as the topic. If a client with the same \`client.id\` then works, the problem becomes a note
   whose title ends with "(possibly fixed)".
-- **The client has a default id,** such as \`kafkajs\` or \`rdkafka\`, which other applications share. A SASL error or a wrong name then
-  remains a problem, unless its group or transactional id identifies it. Set \`client.id\` to avoid this.
+- **The client has a default id,** such as \`kafkajs\` or \`rdkafka\`, which other applications share. A SASL error, a wrong name or fencing then
+  remains a problem, unless a consumer's group or a fenced producer's transactional id identifies the client. Set \`client.id\` to avoid this.
 - **The connection failed before it sent a client id,** as with a TLS mismatch. The problem remains.
 
 A remaining problem ends ten minutes after the last failure, or when you restart samsa. If the count in its evidence no longer grows
