@@ -16,6 +16,7 @@ const apacheKafka = ['java', 'maven', 'kafka']
 const latestKafka = ['java', 'maven', 'latest kafka']
 const kafkajsClusters = ['cluster', 'cluster-groups', 'tap'].map((name) => `compat/kafkajs/${name}`)
 const commandStart = ['e2e/cli/command']
+const shells = ['e2e/cli/completion', 'e2e/cli/shell-quoting']
 const consoleTopics = ['e2e/console/topics']
 const cleanerCrash = ['unit/storage/cleaner/crash']
 const slowStorage = ['unit/storage/large-batches', 'unit/storage/cleaner/model']
@@ -85,8 +86,9 @@ const ci = [
     name: 'command',
     weight: 2,
     files: ['e2e/cli'],
-    without: [...commandStart, 'e2e/cli/completion', 'e2e/cli/hostile-security'],
+    without: [...commandStart, ...shells, 'e2e/cli/hostile-security'],
   },
+  { name: 'shells', files: shells, tools: ['zsh', 'fish'] },
   { name: 'projects', files: ['e2e/projects'], timeoutSeconds: 900 },
   { name: 'crash', files: ['crash/broker'], timeoutSeconds: 600 },
   {
@@ -509,7 +511,6 @@ const full = [
     tools: ['python', 'protoc'],
     timeoutSeconds: 300,
   },
-  { name: 'shells', files: ['e2e/cli/completion'], tools: ['zsh', 'fish'] },
   { name: 'tshark', files: ['compat/wireshark'], tools: ['tshark'] },
   {
     name: 'confluent-node',

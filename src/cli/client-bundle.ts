@@ -23,7 +23,7 @@ const CLIENT_COMMANDS = [
 ]
 
 /** Matches the commands whose arguments only the full bundle can complete. */
-const COMPLETED_BY_FULL_BUNDLE = /^(lab|tool)s?$/
+const COMPLETED_BY_FULL_BUNDLE = /(^|\s)(lab|tool)s?(\s|$)/
 
 export function fitsClientBundle(args: readonly string[]): boolean {
   const name = (args[0] ?? '').replace(/s$/, '')

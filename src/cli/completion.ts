@@ -1,3 +1,5 @@
+import { isPrintable, shellQuote } from '../util/shell-quote.js'
+import { shellWords } from '../util/shell-words.js'
 import { CONFIG_KINDS } from './commands/cluster/configs.js'
 import type { Environment } from './parsing/environment.js'
 import { operandsOf, placeholderName, selectForm, subcommandNames } from './parsing/parser.js'
@@ -5,20 +7,23 @@ import { UsageError } from './parsing/usage.js'
 import { COMMAND_NAMES, loadDefinition, resolveCommand } from './program.js'
 import { runCommand } from './run.js'
 
-/** Each script calls `samsa completion words` whenever Tab is pressed. */
+/** Each script calls `samsa completion line` whenever Tab is pressed. */
 const SCRIPTS: Readonly<Record<string, string>> = {
   bash: `_samsa() {
-  local IFS=$'\\n'
-  COMPREPLY=($(samsa completion words "$COMP_CWORD" "\${COMP_WORDS[@]}" 2>/dev/null))
+  local reply
+  COMPREPLY=()
+  while IFS= read -r reply; do
+    if [ -n "$reply" ]; then COMPREPLY+=("$reply"); fi
+  done <<< "$(samsa completion line "\${COMP_LINE:0:COMP_POINT}" "$2" 2>/dev/null)"
 }
 complete -o default -F _samsa samsa`,
   zsh: `_samsa() {
   local -a found
-  found=(\${(f)"$(samsa completion words $((CURRENT - 1)) "\${words[@]}" 2>/dev/null)"})
+  found=(\${(f)"$(samsa completion line "\${(j: :)words[1,CURRENT-1]} $QIPREFIX$PREFIX" 2>/dev/null)"})
   compadd -a found || _files
 }
 compdef _samsa samsa`,
-  fish: `complete -c samsa -a '(samsa completion words (count (commandline -opc)) (commandline -opc) (commandline -ct) 2>/dev/null)'`,
+  fish: `complete -c samsa -a '(samsa completion line (commandline -cp | string collect) 2>/dev/null)'`,
 }
 
 /** The command and JSON fields that list the values of each placeholder. */
@@ -37,21 +42,56 @@ const VALUE_SOURCES: Readonly<
 /**
  * Returns a shell's completion script, or the candidates that the script requests.
  *
- * @param rest the shell's name; or `words`, the index of the current word, and all words
+ * @param rest the shell's name; or `line` and the arguments of {@link completeLine}
  * @throws UsageError
  */
 export async function completion(
   rest: readonly string[],
   environment: Environment,
 ): Promise<readonly string[]> {
-  const [shell = '', index, ...words] = rest
-  if (shell === 'words') return completeWord(words.slice(0, Number(index) + 1), environment)
+  const [shell = '', first = '', ...others] = rest
+  if (shell === 'line') return completeLine(first, others[0], environment)
+  // Users may have saved a script of 0.7.0 or earlier, with which bash inserts a candidate as it is.
+  if (shell === 'words') {
+    const candidates = await completeWord(others.slice(0, Number(first) + 1), environment)
+    return candidates.filter((each) => shellQuote(each) === each)
+  }
   const script = SCRIPTS[shell]
   if (script !== undefined) return [script]
   throw new UsageError(
     `unknown shell '${shell}': expected one of ${Object.keys(SCRIPTS).join(', ')}`,
     'completion',
   )
+}
+
+/**
+ * @param line the command line before the cursor
+ * @param replaced the end of the line that bash replaces with a candidate. zsh and fish pass none, because they
+ *   quote the candidates themselves.
+ */
+async function completeLine(
+  line: string,
+  replaced: string | undefined,
+  environment: Environment,
+): Promise<readonly string[]> {
+  const { words, openQuote } = shellWords(line)
+  const candidates = await completeWord(words, environment)
+  if (replaced === undefined) return candidates
+  if (!line.endsWith(replaced)) return []
+  if (openQuote !== undefined) {
+    const typed = words.at(-1)!.length
+    // bash replaces the opening quote too if the candidate starts with it.
+    return candidates.map((each) => openQuote + replaced + closeQuote(openQuote, each.slice(typed)))
+  }
+  // bash keeps the part of the word up to a character such as `:` or `=`.
+  const kept = shellWords(line.slice(0, line.length - replaced.length)).words.at(-1)!.length
+  return candidates.map((each) => (each.length > kept ? shellQuote(each.slice(kept)) : "''"))
+}
+
+/** Returns the rest of a quoted word. It ends with the quote, because bash would otherwise append one. */
+function closeQuote(quote: string, rest: string): string {
+  const special = quote === '"' ? /["$`\\!]/ : /'/
+  return special.test(rest) ? `${quote}${shellQuote(rest)}${quote}${quote}` : rest + quote
 }
 
 /** @param words from the program name to the current word */
@@ -117,5 +157,8 @@ async function placeholderValues(
   const [command, list, name] = source
   const [json = '{}'] = await runCommand(command, ['--json'], environment).catch(() => [])
   const all: readonly Readonly<Record<string, unknown>>[] = JSON.parse(json)[list] ?? []
-  return all.map((each) => String(each[name]))
+  // Any client can choose a name. A command would read one that starts with a dash as an option.
+  return all
+    .map((each) => String(each[name]))
+    .filter((each) => isPrintable(each) && /^[^-]/.test(each))
 }

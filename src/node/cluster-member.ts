@@ -2,6 +2,7 @@ import { type Disk, DiskError } from '../env/disk/disk.js'
 import { METADATA_DIRECTORY } from '../raft/quorum.js'
 import { readConfiguredVoterIds } from '../raft/quorum-state-file.js'
 import { parentOf } from '../storage/file-names.js'
+import { shellOption } from '../util/shell-quote.js'
 
 /**
  * Rejects the directory of one node of a larger cluster. As a single node, it would write metadata that conflicts
@@ -23,7 +24,7 @@ export function rejectClusterMember(disk: Disk, directory: string, nodeId: strin
   if (wasSoleVoter && !hasSeparateBrokers) return
   const remedy =
     brokers > 0
-      ? `start the cluster with --brokers ${brokers} --data-dir ${parent}`
+      ? `start the cluster with --brokers ${brokers} ${shellOption('--data-dir', parent)}`
       : 'start the node with its own configuration, which names the controllers'
   throw new Error(
     `${directory} belongs to node ${nodeId} of a larger cluster, and starting it alone would damage that cluster. ` +

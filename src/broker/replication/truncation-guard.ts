@@ -1,5 +1,6 @@
 import type { Logger } from '../../env/logger.js'
 import type { Log } from '../../storage/log/log.js'
+import { samsaCommand, shellQuote } from '../../util/shell-quote.js'
 import { isInternalTopic } from '../internal-topic.js'
 import type { Partition } from '../partition.js'
 import type { ElectionHistory } from './election-history.js'
@@ -122,11 +123,11 @@ export class TruncationGuard {
 
 function describeRecovery(topic: string, path: string): string {
   if (isInternalTopic(topic)) {
-    return `Clients cannot produce to this topic. To read the records, run: samsa decode "${path}"`
+    return `Clients cannot produce to this topic. To read the records, run: samsa decode ${shellQuote(path)}`
   }
   return (
     'An import may create duplicates, because producers retry the records that a crash left unacknowledged. ' +
     'Other replicas may report the same records. To append them to the topic again, run once: ' +
-    `samsa decode --export "${path}" | samsa import ${topic} - --bootstrap HOST:PORT`
+    `samsa decode --export ${shellQuote(path)} | ${samsaCommand('import', [topic, '-'], ['--bootstrap HOST:PORT'])}`
   )
 }

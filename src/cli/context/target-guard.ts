@@ -17,7 +17,7 @@ export class TargetGuard {
     const fact = `the broker at ${bootstrap} belongs to the project in ${otherProject}`
     if (this.deletesData) {
       throw new Error(
-        `${fact}, so nothing was changed. If you mean that broker, add -b ${bootstrap}`,
+        `${fact}, so nothing was changed. If you mean that broker, add -b ${shellQuote(bootstrap)}`,
       )
     }
     this.#hasReportedProject = true

@@ -35,7 +35,7 @@ export function welcome(
   // When run through npm, samsa may not be on the PATH.
   const samsa = environment.npm_command === undefined ? 'samsa' : 'npx samsa'
   const [first] = addresses.split(',')
-  const where = first === DEFAULT_ADDRESS ? '' : ` --bootstrap ${first}`
+  const where = first === DEFAULT_ADDRESS ? '' : ` --bootstrap ${shellQuote(first!)}`
   if (servesClients) {
     lines.push(
       `Try:     ${samsa} produce greetings hello${where}`,
@@ -59,7 +59,7 @@ function clientExamples(
   const others = notForKcat.map((name) => ` -X ${name}=…`).join('')
   const config = shellQuote(displayPath(properties))
   return [
-    `         kafka-topics.sh --bootstrap-server ${address} --command-config ${config} --list`,
+    `         kafka-topics.sh --bootstrap-server ${shellQuote(address)} --command-config ${config} --list`,
     `         kcat -F ${shellQuote(displayPath(kcat))}${others} -L`,
   ]
 }

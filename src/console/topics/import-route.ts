@@ -40,6 +40,7 @@ import type { ProducedBatch } from '../../record-io/write/produce-records.js'
 import { describeTarget, RecordImport } from '../../record-io/write/record-import.js'
 import type { SerializerAdvice } from '../../record-io/write/validation-advice.js'
 import { RegistryError } from '../../schema-registry/registry-error.js'
+import { shellOption } from '../../util/shell-quote.js'
 import { type LineChunk, lineChunks } from '../../util/text.js'
 import type { ConsoleContext } from '../context.js'
 
@@ -194,7 +195,7 @@ async function serializerOf(
 function valueSubjectAdvice(topic: string, file: string, options: RowOptions): SerializerAdvice {
   return (part, subject) => {
     if (part === 'key') return undefined
-    const command = importCommand([topic, file, '--value-subject', subject], options)
+    const command = importCommand([topic, file], options, [shellOption('--value-subject', subject)])
     return `set value subject to ${subject}, or run: ${command}`
   }
 }

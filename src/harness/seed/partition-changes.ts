@@ -1,3 +1,4 @@
+import { samsaCommand, shellOption } from '../../util/shell-quote.js'
 import type { LoadedSeed } from './loaded-seed.js'
 import type { ShareGroupSeed } from './seed.js'
 
@@ -28,12 +29,13 @@ export function keepPartitionCounts(
     if (existing === undefined || wanted === undefined || wanted === existing) continue
     topics.set(name, { ...topic, partitions: existing })
     if (wanted > existing) deferred.push(name)
+    const bootstrap = shellOption('--bootstrap', address())
     const advice =
       wanted > existing
-        ? `To add partitions, run: samsa topics alter ${name} --partitions ${wanted}`
-        : `To delete the topic and its records, so that the next start recreates it, run: samsa topics delete ${name}`
+        ? `To add partitions, run: ${samsaCommand('topics alter', [name], [`--partitions ${wanted}`, bootstrap])}`
+        : `To delete the topic and its records, so that the next start recreates it, run: ${samsaCommand('topics delete', [name], [bootstrap])}`
     warnings.push(
-      `Topic ${name} keeps its partition count of ${existing}, although the seed specifies ${wanted}. ${advice} --bootstrap ${address()}`,
+      `Topic ${name} keeps its partition count of ${existing}, although the seed specifies ${wanted}. ${advice}`,
     )
   }
   const withoutDeferred = <T extends ShareGroupSeed>(groups: Readonly<Record<string, T>> = {}) =>

@@ -1,15 +1,17 @@
-import { shellQuote } from '../../util/shell-quote.js'
+import { samsaCommand, shellOption } from '../../util/shell-quote.js'
 import { flagOf, ROW_OPTIONS, type RowOptions, withoutTabs } from '../read/row-options.js'
 
-/** Returns a `samsa import` command for a shell. @param args the topic, the file and other options */
-export function importCommand(args: readonly string[], options: RowOptions): string {
-  const flags = ROW_OPTIONS.flatMap((name) => {
-    if (options[name] === undefined) return []
-    const value = withoutTabs(String(options[name]))
-    // A separate argument that starts with a dash would be an option.
-    return `--${flagOf(name)}${value.startsWith('-') ? '=' : ' '}${shellQuote(value)}`
-  })
-  return ['samsa import', ...args.map(shellQuote), ...flags].join(' ')
+/** Returns a `samsa import` command for a shell. @param more other options, already quoted */
+export function importCommand(
+  operands: readonly string[],
+  options: RowOptions,
+  more: readonly string[] = [],
+): string {
+  const flags = ROW_OPTIONS.filter((name) => options[name] !== undefined).map((name) =>
+    shellOption(`--${flagOf(name)}`, withoutTabs(String(options[name]))),
+  )
+  return samsaCommand('import', operands, [...more, ...flags])
 }
 
-export const resumeCommand = (token: string): string => `repeat the command with --resume ${token}`
+export const resumeCommand = (token: string): string =>
+  `repeat the command with ${shellOption('--resume', token)}`

@@ -1,5 +1,5 @@
 import type { RejectedRecord } from '../../schema-registry/validation/batch-check.js'
-import { shellQuote } from '../../util/shell-quote.js'
+import { samsaCommand, shellOption } from '../../util/shell-quote.js'
 import type { ExportedSchema } from '../schemas/exported-schemas.js'
 
 /** Returns the instruction for serializing keys or values, or undefined if the caller has no such option. */
@@ -32,16 +32,17 @@ export function withNextStep(
 }
 
 function registrationAdvice(subject: string, exported: ExportedSchema | undefined): string {
-  const register = `samsa schemas register ${shellQuote(subject)} FILE`
+  const register = (options: readonly string[]): string =>
+    samsaCommand('schemas register', [subject, 'FILE'], options)
   if (exported === undefined || exported.subject === subject) {
-    return `If that id is the record's schema in this registry, save the schema as FILE, and run: ${register}`
+    return `If that id is the record's schema in this registry, save the schema as FILE, and run: ${register([])}`
   }
-  const show = `samsa schemas show ${shellQuote(exported.subject)} ${exported.version} > FILE`
+  const show = `${samsaCommand('schemas show', [exported.subject, `${exported.version}`])} > FILE`
   const options = [
     `--type ${exported.schemaType.toLowerCase()}`,
-    ...exported.references.map(
-      (each) => `--reference ${shellQuote(`${each.name}=${each.subject}:${each.version}`)}`,
+    ...exported.references.map((each) =>
+      shellOption('--reference', `${each.name}=${each.subject}:${each.version}`),
     ),
   ]
-  return `To register the schema, save it from the exported cluster (${show}), and run: ${register} ${options.join(' ')}`
+  return `To register the schema, save it from the exported cluster (${show}), and run: ${register(options)}`
 }

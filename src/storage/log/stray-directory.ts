@@ -1,5 +1,6 @@
 import type { Disk } from '../../env/disk/disk.js'
 import type { TopicPartition } from '../../protocol/topic-partition.js'
+import { shellQuote } from '../../util/shell-quote.js'
 import { LOG_SUFFIX, parentOf, strayDirectoryName, uniqueId } from '../file-names.js'
 import type { LogContext } from './log-context.js'
 
@@ -21,7 +22,7 @@ export function segmentBytesIn(disk: Disk, path: string): number {
 export function describeStrayRemedies(path: string): string {
   return (
     'The broker neither serves nor deletes it. To remove it, delete its directory. ' +
-    `To read it, run: samsa decode "${path}"`
+    `To read it, run: samsa decode ${shellQuote(path)}`
   )
 }
 

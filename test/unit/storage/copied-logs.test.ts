@@ -138,5 +138,5 @@ t.test('the warning about a stray log gives its reason, size and remedies', asyn
   const restarted = await openLogManager({ ...options, logger })
   await restarted.start(() => undefined)
   t.match(`${warnings}`, new RegExp(`because the metadata does not assign.* ${batch.length} bytes`))
-  t.match(`${warnings}`, /delete its directory.*samsa decode "\/data\/orders-0\.\w+-stray"$/)
+  t.match(`${warnings}`, /delete its directory.*samsa decode \/data\/orders-0\.\w+-stray$/)
 })

@@ -2,6 +2,7 @@ import { addressText } from '../../../env/net/address-text.js'
 import type { NetworkAddress } from '../../../env/net/network.js'
 import { systemNetwork } from '../../../env/net/node-network.js'
 import { API_HEADER, CONSOLE_PATH } from '../../../harness/control/endpoint.js'
+import { shellQuote } from '../../../util/shell-quote.js'
 
 const TIMEOUT_MS = 5000
 /** ApiVersions v0 from the client `samsa`. Its correlation id is CRLF CRLF, at which an HTTP server replies. */
@@ -49,7 +50,7 @@ export async function describeServer(address: NetworkAddress): Promise<string | 
   await response.body?.cancel()
   const { headers } = response
   if (headers.has(API_HEADER) || headers.get('location') === `${CONSOLE_PATH}/`) {
-    return `${text} is the HTTP port of a samsa broker; specify its Kafka port, or use --control ${text}`
+    return `${text} is the HTTP port of a samsa broker; specify its Kafka port, or use --control ${shellQuote(text)}`
   }
   return `${text} is an HTTP server, not a Kafka broker; specify the broker's port with --bootstrap`
 }

@@ -1,5 +1,6 @@
 import type { Exploration, ExploreOptions } from '../../../explore/exploration.js'
 import { PROFILE_NAMES } from '../../../harness/options/profiles.js'
+import { shellQuote } from '../../../util/shell-quote.js'
 import type { CommandContext, CommandForm, CommandOutput } from '../../context/command.js'
 import { parseChoice, parsePort, parseSetting } from '../../parsing/option-values.js'
 import { UsageError } from '../../parsing/usage.js'
@@ -131,5 +132,6 @@ async function replayCommandOf(
       text,
     ]),
   )
-  return shellLine(['samsa', 'explore', '--replay', id, ...options, '--', ...args])
+  const words = ['samsa', 'explore', '--replay', id, ...options, '--', ...args]
+  return process.platform === 'win32' ? shellLine(words) : words.map(shellQuote).join(' ')
 }

@@ -1,6 +1,7 @@
 import { NodeDisk } from '../../../env/disk/node-disk.js'
 import { randomUuid, systemRandom } from '../../../env/random.js'
 import { systemClock } from '../../../env/time/clock.js'
+import { shellOption } from '../../../util/shell-quote.js'
 import type { CommandContext, CommandForm, CommandOutput } from '../../context/command.js'
 import type { Options } from '../../parsing/parser.js'
 import { UsageError } from '../../parsing/usage.js'
@@ -118,7 +119,8 @@ async function format(call: CommandContext): Promise<CommandOutput> {
     },
     { disk, random: systemRandom, nowMs: systemClock.now(), print },
   )
-  const others = modes.length > 0 ? ` Format its other nodes with --cluster-id ${clusterId}` : ''
+  const others =
+    modes.length > 0 ? ` Format its other nodes with ${shellOption('--cluster-id', clusterId)}` : ''
   const lines = known === undefined ? [`The cluster's id is ${clusterId}.${others}`] : []
   return { json: { clusterId, directories: storage.directories }, lines }
 }

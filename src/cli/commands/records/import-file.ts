@@ -32,6 +32,7 @@ import {
   type WriteOptions,
 } from '../../../record-io/write/record-import.js'
 import type { WriteProgress } from '../../../record-io/write/write-progress.js'
+import { shellOption } from '../../../util/shell-quote.js'
 import type { CommandContext, CommandOutput } from '../../context/command.js'
 import { openSchemaStore, type SchemaStore } from '../../context/schema-store.js'
 import { UsageError, withUsageErrors } from '../../parsing/usage.js'
@@ -288,25 +289,27 @@ function fileOptions(call: CommandContext): FileOptions {
   const dependent = ['value-version', 'value-message'].find((name) => call.has(name))
   if (dependent && !call.has('value-subject'))
     throw new UsageError(`--${dependent} requires --value-subject`)
-  const args = repeatedArguments(call)
+  const repeated = repeatedOptions(call)
   return {
     ...options,
     decodesAvro: call.has('skip-schemas') || call.has('value-subject'),
-    advise: (changes) => `run: ${importCommand(args, { ...options, ...changes })}`,
+    advise: (changes) => `run: ${importCommand(call.args, { ...options, ...changes }, repeated)}`,
   }
 }
 
-function repeatedArguments(call: CommandContext): string[] {
+function repeatedOptions(call: CommandContext): string[] {
   const repeated = REPEATED_OPTIONS.flatMap((name) =>
-    call.has(name) ? [`--${name}`, call.value(name)!.replace(/[^/]*@/, 'USER:PASSWORD@')] : [],
+    call.has(name)
+      ? shellOption(`--${name}`, call.value(name)!.replace(/[^/]*@/, 'USER:PASSWORD@'))
+      : [],
   )
   const flags = REPEATED_FLAGS.filter((name) => call.has(name)).map((name) => `--${name}`)
-  return [...call.args, ...repeated, ...flags]
+  return [...repeated, ...flags]
 }
 
 function valueSubjectAdvice({ call, options }: ImportContext, subject: string): string {
-  const args = repeatedArguments(call).filter((each) => each !== '--skip-schemas')
-  return `run: ${importCommand([...args, '--value-subject', subject], options)}`
+  const repeated = repeatedOptions(call).filter((each) => each !== '--skip-schemas')
+  return `run: ${importCommand(call.args, options, [...repeated, shellOption('--value-subject', subject)])}`
 }
 
 async function contentOf(call: CommandContext, file: string): Promise<FileContent> {

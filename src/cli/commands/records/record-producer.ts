@@ -13,6 +13,7 @@ import { recreatedTargetError, shortId } from '../../../record-io/write/write-pr
 import { isPlainValue } from '../../../schema-registry/decoding/framing.js'
 import { addToMessage } from '../../../util/error-message.js'
 import { counted } from '../../../util/format.js'
+import { shellOption } from '../../../util/shell-quote.js'
 import type { CommandContext, CommandOutput } from '../../context/command.js'
 import { ControlApiError } from '../../context/control-client.js'
 import { openSchemaStore, type SchemaStore } from '../../context/schema-store.js'
@@ -252,7 +253,7 @@ function parseHeader(text: string, { notify }: CommandContext): readonly [string
   )
   if (name.includes(':')) {
     notify(
-      `warning: the header's name is ${name}; to end the name at the colon, write --header '${text.replace(':', '=')}'`,
+      `warning: the header's name is ${name}; to end the name at the colon, write ${shellOption('--header', text.replace(':', '='))}`,
     )
   }
   return [name, value]

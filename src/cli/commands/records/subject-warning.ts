@@ -1,4 +1,5 @@
 import { SCHEMAS_TOPIC } from '../../../schema-registry/schemas-log.js'
+import { shellOption } from '../../../util/shell-quote.js'
 import type { CommandContext } from '../../context/command.js'
 import { openSchemaStore } from '../../context/schema-store.js'
 
@@ -16,7 +17,7 @@ export async function plainValueWarnings(call: CommandContext, topic: string): P
   })
   if (!subjects.includes(subject)) return []
   return [
-    `Topic ${topic} has the subject ${subject}, but values ${call.has('dry-run') ? 'would be' : 'were'} written without a schema, which its deserializers reject. To serialize them, add --value-subject ${subject}`,
+    `Topic ${topic} has the subject ${subject}, but values ${call.has('dry-run') ? 'would be' : 'were'} written without a schema, which its deserializers reject. To serialize them, add ${shellOption('--value-subject', subject)}`,
   ]
 }
 

@@ -1,3 +1,4 @@
+import { shellQuote } from '../../../util/shell-quote.js'
 import type { ClientsOverview } from '../../clients/clients.js'
 import { get, useQuery } from '../api.js'
 import { EmptyState, ErrorAlert, InlineMarkdown } from '../components/display.js'
@@ -73,7 +74,7 @@ const NoClients = ({ kafka }: { kafka: string }) => (
     <p>
       New to Kafka? Start with the <a href={linkTo(['reference', 'labs'])}>labs</a>, or watch the{' '}
       <a href={linkTo(['diagram'])}>live picture</a> of this cluster while you send a sample record:{' '}
-      <code>samsa produce greetings hello --bootstrap {kafka}</code>
+      <code>samsa produce greetings hello --bootstrap {shellQuote(kafka)}</code>
     </p>
   </EmptyState>
 )

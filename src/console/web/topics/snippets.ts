@@ -1,4 +1,5 @@
 import type { DisplayBytes } from '../../../record-io/display/display-bytes.js'
+import { shellQuote } from '../../../util/shell-quote.js'
 
 /** The record that a snippet reproduces. */
 export interface SnippetRecord {
@@ -13,7 +14,7 @@ export interface SnippetRecord {
 export const SNIPPETS = {
   'kcat, send': kcatSend,
   'kcat, read': ({ topic, partition, offset }: SnippetRecord, servers: string) =>
-    `kcat -C -b ${servers} -t ${shell(topic)} -p ${partition} -o ${offset} -c 1 -J`,
+    `kcat -C -b ${shellQuote(servers)} -t ${shellQuote(topic)} -p ${partition} -o ${offset} -c 1 -J`,
   kafkajs,
   Python: python,
   Java: java,
@@ -26,7 +27,13 @@ const DELIMITER = `-D '\\x01\\x02\\x01'`
 function kcatSend(record: SnippetRecord, servers: string): string {
   const { topic, key, value, headers } = record
   const added = headers.map(({ name, value: of }) => `-H ${shellHeader(name, of)}`)
-  const kcat = ['kcat -P', `-b ${servers}`, `-t ${shell(topic)}`, ...added, DELIMITER].join(' ')
+  const kcat = [
+    'kcat -P',
+    `-b ${shellQuote(servers)}`,
+    `-t ${shellQuote(topic)}`,
+    ...added,
+    DELIMITER,
+  ].join(' ')
   const note = headers.some(({ value: of }) => isShortened(of)) ? SHORTENED : ''
   // kcat ignores empty input, so send at least a key delimiter.
   if (value.length === 0 || key.kind === 'bytes') {
@@ -35,7 +42,7 @@ function kcatSend(record: SnippetRecord, servers: string): string {
     const isNull = value.kind === 'none' ? ' -Z' : ''
     return `${note}{ ${sent.join('; ')}; } | ${kcat} -K ${end}${isNull}`
   }
-  return `${note}${printed(value)} | ${kcat}${key.kind === 'none' ? '' : ` -k ${shell(key.text)}`}`
+  return `${note}${printed(value)} | ${kcat}${key.kind === 'none' ? '' : ` -k ${shellQuote(key.text)}`}`
 }
 
 /** Program arguments cannot contain NUL bytes, and command substitution strips trailing newlines. */
@@ -45,16 +52,13 @@ const SHORTENED =
   '# kcat cannot send these headers exactly: NUL bytes and trailing newlines are dropped.\n'
 
 const printed = ({ kind, text }: DisplayBytes): string =>
-  kind === 'bytes' ? `base64 -d <<< '${text}'` : `printf '%s' ${shell(text)}`
-
-const shell = (text: string): string =>
-  /^[\w.,:/=-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`
+  kind === 'bytes' ? `base64 -d <<< '${text}'` : `printf '%s' ${shellQuote(text)}`
 
 const shellHeader = (name: string, { kind, text }: DisplayBytes): string => {
-  if (kind === 'none') return shell(name)
+  if (kind === 'none') return shellQuote(name)
   return kind === 'bytes'
-    ? `${shell(`${name}=`)}"$(base64 -d <<< '${text}')"`
-    : shell(`${name}=${text}`)
+    ? `${shellQuote(`${name}=`)}"$(base64 -d <<< '${text}')"`
+    : shellQuote(`${name}=${text}`)
 }
 
 function kafkajs({ topic, key, value, headers }: SnippetRecord, servers: string): string {

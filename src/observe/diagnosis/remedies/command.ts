@@ -1,4 +1,4 @@
-import { shellQuote } from '../../../util/shell-quote.js'
+import { samsaCommand, shellOption } from '../../../util/shell-quote.js'
 
 /** The connection options of the commands in remedies. */
 export interface CommandTarget {
@@ -8,7 +8,7 @@ export interface CommandTarget {
 }
 
 /**
- * Formats a complete command in backticks, quoted for a POSIX shell.
+ * Formats a complete command in backticks, quoted for a shell.
  *
  * @param name such as `groups reset`
  * @param options pairs of an option and its value, which must include those that select the cluster
@@ -19,12 +19,7 @@ export function commandText(
   options: readonly string[],
 ): string {
   const pairs: string[] = []
-  for (let i = 0; i < options.length; i += 2) {
-    const pair = options.slice(i, i + 2)
-    pairs.push(...(pair[1]!.startsWith('-') ? [pair.join('=')] : pair))
-  }
-  const words = operands.some((operand) => operand.startsWith('-'))
-    ? [...pairs, '--', ...operands]
-    : [...operands, ...pairs]
-  return `\`${['samsa', name, ...words.map(shellQuote)].join(' ')}\``
+  for (let i = 0; i < options.length; i += 2) pairs.push(shellOption(options[i]!, options[i + 1]!))
+  // A backtick in a name, which is between single quotes, would end the command early for its reader.
+  return `\`${samsaCommand(name, operands, pairs).replaceAll('`', () => "'$'\\x60''")}\``
 }

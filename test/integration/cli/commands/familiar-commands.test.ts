@@ -143,7 +143,7 @@ t.test('ambiguous arguments are reported', async (t) => {
   const { piped, notices } = await setUp(t)
   t.equal(await piped('consume orders -p 0 -p 1 -e'), 'd\ne\nf')
   await piped('produce t x -H sig:YQ==')
-  assertMatch(t, notices, [/only the last --partition/, /--header 'sig=YQ=='$/])
+  assertMatch(t, notices, [/only the last --partition/, /--header sig=YQ==$/])
   await t.rejects(piped('topics create u 3'), /--partitions/)
   t.match(await piped('records orders --from earliest --from 1 --max 1'), / b\n.* e$/)
 })

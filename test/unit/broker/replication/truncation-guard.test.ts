@@ -52,7 +52,7 @@ t.test('committed records are copied for any leader and cleanup policy', async (
 t.test('the report gives the size, the remedies, and compaction as a possible cause', async (t) => {
   for (const compact of [true, false]) {
     const { message } = await truncate(compact, 0)
-    t.match(message, /stray log of 150 bytes.*delete its directory.*samsa decode --export "copy"/)
+    t.match(message, /stray log of 150 bytes.*delete its directory.*samsa decode --export copy /)
     t.equal(/compaction/i.test(message), compact)
   }
 })
