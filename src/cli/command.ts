@@ -1,17 +1,23 @@
 import type { CompiledScript } from '../env/process/compiled-script.js'
+import {
+  type ExitStatus,
+  exitAfterPendingSignals,
+  exitProcess,
+  installSignalPolicy,
+} from '../env/process/signals.js'
 import { type Invocation, isJsonStart, parseCommandLine } from './program.js'
 import { FAILED, reportError, USAGE_ERROR } from './report-error.js'
 import { errorLine, readyLine } from './start/json-result.js'
 import type { StartArguments } from './start/options/arguments.js'
 import { welcome } from './start/welcome.js'
 import { isClosedPipe } from './terminal/output-error.js'
-import { exitProcess } from './terminal/signals.js'
 import {
   flushStdout,
   ignoreClosedOutput,
   isStdoutTerminal,
   onPrintError,
   print,
+  printError,
   printStderr,
 } from './terminal/terminal.js'
 
@@ -24,13 +30,12 @@ const BACKGROUND = '--background'
  * Runs a command, loading only its own implementation.
  *
  * @param onReady called when the broker of `samsa start` is ready
- * @returns the exit code
  */
 async function run(
   given: readonly string[],
   onReady: () => void,
   bundle?: CompiledScript,
-): Promise<number> {
+): Promise<ExitStatus> {
   const script = given[0] === 'tool' ? await import('./tools/server-start.js') : undefined
   const args = script?.serverStartArguments(given) ?? given
   const invocation = await parseCommandLine(args)
@@ -109,6 +114,9 @@ async function startInBackground(
  * @param bundle the running script, whose compile cache the command extends
  */
 export function runCommand(args: readonly string[], bundle?: CompiledScript): void {
+  installSignalPolicy(() =>
+    printError('still stopping; to exit immediately, press Ctrl-C or send the signal again'),
+  )
   let isReady = false
   const onReady = (): void => {
     isReady = true
@@ -120,5 +128,5 @@ export function runCommand(args: readonly string[], bundle?: CompiledScript): vo
       if (!isReady && isJsonStart(args)) print(errorLine(error))
       return exitCode
     })
-    .then(exitProcess)
+    .then(exitAfterPendingSignals)
 }

@@ -1,4 +1,5 @@
 import { systemNetwork } from '../env/net/node-network.js'
+import { onStopSignal } from '../env/process/signals.js'
 import { systemRandom } from '../env/random.js'
 import { systemClock } from '../env/time/clock.js'
 import { localControlOptions, projectControlOptions } from './commands/local/console.js'
@@ -11,7 +12,6 @@ import { isUnsignedInteger, UsageError } from './parsing/usage.js'
 import { type ClientInvocation, parseCommandLine } from './program.js'
 import { reportError } from './report-error.js'
 import { isClosedPipe } from './terminal/output-error.js'
-import { onStopSignal } from './terminal/signals.js'
 import {
   errorLine,
   escapeJson,

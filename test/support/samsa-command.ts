@@ -18,6 +18,8 @@ export class Samsa {
   stdout = ''
   stderr = ''
   exitCode: number | null | undefined
+  /** The signal that has ended the process. */
+  signal: NodeJS.Signals | null = null
   readonly #process: ChildProcess
 
   /**
@@ -41,7 +43,8 @@ export class Samsa {
     this.#process.stderr!.on('data', (text) => {
       this.stderr += text
     })
-    this.#process.on('close', (code) => {
+    this.#process.on('close', (code, signal) => {
+      this.signal = signal
       this.exitCode = code
     })
     t.teardown(() => this.kill('SIGKILL'))

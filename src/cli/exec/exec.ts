@@ -1,11 +1,7 @@
 import { withTemporaryDirectory } from '../../env/disk/temporary-directory.js'
-import {
-  type ExitStatus,
-  exitWithStatus,
-  runInForeground,
-  SpawnError,
-} from '../../env/process/foreground-command.js'
+import { runInForeground, SpawnError } from '../../env/process/foreground-command.js'
 import { parentEnded } from '../../env/process/processes.js'
+import type { ExitStatus } from '../../env/process/signals.js'
 import { systemClock } from '../../env/time/clock.js'
 import type { StartResult } from '../discovery/started.js'
 import type { ParsedArguments } from '../parsing/parser.js'
@@ -25,18 +21,18 @@ import { commandEnvironment } from './command-environment.js'
 import { type ExecArguments, resolveExecArguments } from './exec-arguments.js'
 
 /**
- * Runs a command beside a broker, and exits as the command did. The broker is in this process, so that it
+ * Runs a command beside a broker, and returns its exit status. The broker is in this process, so that it
  * cannot outlive it.
  *
  * @param onStarted called when the broker is ready
  * @throws Error with a user-facing message if the broker cannot start
  */
-export async function exec(parsed: ParsedArguments, onStarted: () => void): Promise<number> {
+export async function exec(parsed: ParsedArguments, onStarted: () => void): Promise<ExitStatus> {
   // This also opens the streams. Opening a pipe later would make it non-blocking for the command.
   ignoreClosedOutput()
   try {
     const args = await resolveExecArguments(parsed, process.env)
-    return exitWithStatus(await runWithBroker(args, onStarted))
+    return await runWithBroker(args, onStarted)
   } catch (error) {
     if (error instanceof UsageError) throw error.forCommand('exec')
     if (!(error instanceof SpawnError)) throw error
@@ -77,7 +73,7 @@ async function runTest(
       `samsa is ready at ${brokers.bootstrapServers}, its console at ${started.consoleUrl}`,
     )
   }
-  const status = await withTemporaryDirectory('samsa-exec-', (directory) =>
+  const { status, wasInterrupted } = await withTemporaryDirectory('samsa-exec-', (directory) =>
     runInForeground(args.command, {
       environment: commandEnvironment(args, started, directory),
       clock: systemClock,
@@ -85,15 +81,16 @@ async function runTest(
     }),
   )
   const wasUsed = hasClients()
-  const hasExited = typeof status === 'number'
+  const hasFinished = typeof status === 'number' && !wasInterrupted
   // An interrupted command gets a report too, because it explains a test that hangs.
-  if (status !== 0 && (wasUsed || hasExited)) printStderr(`samsa report\n${await brokers.report()}`)
+  if (status !== 0 && (wasUsed || hasFinished))
+    printStderr(`samsa report\n${await brokers.report()}`)
   if (status !== 0 && process.env.KAFKA_CREATE_TOPICS && !args.broker.container) {
     printWarning(
       'KAFKA_CREATE_TOPICS was ignored: pass --container, or create the topics with --seed',
     )
   }
-  if (!wasUsed && hasExited) {
+  if (!wasUsed && hasFinished) {
     printWarning(
       `no Kafka client connected to ${brokers.bootstrapServers}. The command got this address in KAFKA_BOOTSTRAP_SERVERS. If it reads another variable, pass --bootstrap-env NAME; if its address is fixed, pass --port N. Its results may also be cached, as those of go test are without -count=1`,
     )

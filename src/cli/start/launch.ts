@@ -2,6 +2,7 @@ import { resolve } from 'node:path'
 import { NodeDisk } from '../../env/disk/node-disk.js'
 import { startDetached } from '../../env/process/child-processes.js'
 import { PARENT_VARIABLE, terminate } from '../../env/process/processes.js'
+import { exitProcess, onStopSignal } from '../../env/process/signals.js'
 import { randomUuid, systemRandom } from '../../env/random.js'
 import { pause, systemClock } from '../../env/time/clock.js'
 import {
@@ -13,7 +14,6 @@ import {
 import type { Started } from '../discovery/started.js'
 import { createStateDirectory } from '../discovery/state-directory.js'
 import type { Environment } from '../parsing/environment.js'
-import { exitProcess, onStopSignal } from '../terminal/signals.js'
 import { printWarning } from '../terminal/terminal.js'
 
 const POLL_MS = 10
@@ -34,7 +34,7 @@ export async function launch(
 ): Promise<BrokerState> {
   const disk = new NodeDisk()
   let signalExitCode: number | undefined
-  onStopSignal((exitCode) => {
+  const removeListener = onStopSignal((exitCode) => {
     signalExitCode = exitCode
     if (child.exitCode === undefined) terminate(child.pid)
   })
@@ -47,6 +47,7 @@ export async function launch(
   while (child.exitCode === undefined) {
     const record = BrokerRecord.read(directory)
     if (record !== undefined && signalExitCode === undefined) {
+      removeListener()
       child.release()
       for (const [, warning] of readLog().matchAll(SEED_WARNING)) printWarning(warning!)
       return record.state

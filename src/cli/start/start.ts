@@ -10,6 +10,7 @@ import { addressText } from '../../env/net/address-text.js'
 import { openHealthSocket } from '../../env/net/health-socket.js'
 import { interfaceAddresses } from '../../env/net/host.js'
 import { parentEnded, STOP_ON_EOF_VARIABLE, stdinClosed } from '../../env/process/processes.js'
+import { exitProcess, ServerSignals } from '../../env/process/signals.js'
 import { systemClock } from '../../env/time/clock.js'
 import { isExplored, joinExploration } from '../../explore/trial/join.js'
 import type { CliNodeOptions } from '../../harness/nodes/broker-parts.js'
@@ -30,7 +31,6 @@ import { DEFAULT_PORT } from '../discovery/default-address.js'
 import { describeDifferences } from '../discovery/project-changes.js'
 import type { StartResult } from '../discovery/started.js'
 import { createLogger, type LogFormat, NODE_VARIABLE } from '../terminal/log.js'
-import { exitProcess, Signals } from '../terminal/signals.js'
 import {
   ignoreClosedOutput,
   isStderrTerminal,
@@ -85,7 +85,7 @@ export async function start(given: StartArguments, onStarted: () => void): Promi
   const failed = new Promise<number>((resolve) => {
     fail = resolve
   })
-  const signals = new Signals(logger)
+  const signals = new ServerSignals(logger)
   const orphaned = ownerEnded(args).then(() => {
     if (!signals.isReady) exitProcess(0)
     return 0

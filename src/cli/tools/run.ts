@@ -1,5 +1,5 @@
+import { onStopSignal } from '../../env/process/signals.js'
 import type { SchemaType } from '../../schema-registry/model.js'
-import { onStopSignal } from '../terminal/signals.js'
 import {
   inputBytes,
   isStdinTerminal,

@@ -48,9 +48,9 @@ export class FileReplacement implements FileWriter {
     return this.#isPending
   }
 
-  async write(text: string): Promise<void> {
+  async write(data: string | Uint8Array): Promise<void> {
     try {
-      fs.writeFileSync(this.descriptor, text)
+      fs.writeFileSync(this.descriptor, data)
     } catch (error) {
       const failure = error as NodeJS.ErrnoException
       if (failure.code === 'ENOSPC') {

@@ -31,7 +31,7 @@ export const fileChunks = (path: string): AsyncIterable<Buffer> =>
   fs.createReadStream(path, { highWaterMark: CHUNK_BYTES })
 
 export interface FileWriter {
-  write(text: string): Promise<void>
+  write(data: string | Uint8Array): Promise<void>
   close(): Promise<void>
 }
 
@@ -42,7 +42,7 @@ export interface FileWriter {
  */
 export async function createNamedFile(path: string): Promise<FileWriter> {
   const file = await fs.promises.open(path, 'w')
-  return { write: (text) => file.writeFile(text), close: () => file.close() }
+  return { write: (data) => file.writeFile(data), close: () => file.close() }
 }
 
 /**

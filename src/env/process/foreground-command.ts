@@ -1,34 +1,35 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { constants } from 'node:os'
 import { basename, delimiter, extname, resolve } from 'node:path'
 import { namedPathType } from '../disk/host-files.js'
 import { randomUuid, systemRandom } from '../random.js'
 import type { Clock } from '../time/clock.js'
-import { terminateLeftovers } from './leftover-processes.js'
+import { endLeftovers } from './leftover-processes.js'
 import { type ProcessTreeOptions, shellLine, startWindowsWatchdog } from './process-tree.js'
 import { SignalRelay } from './signal-relay.js'
+import { type ExitStatus, ignoresHangup } from './signals.js'
 
 const IS_WINDOWS = process.platform === 'win32'
 /** Identifies the descendants of one command. */
 const RUN_VARIABLE = 'SAMSA_EXEC_ID'
 const WINDOWS_EXTENSIONS = ['.com', '.exe', '.bat', '.cmd']
-/** The signals that end a process without a core dump, and that Node leaves at their default. */
-const RAISED_SIGNALS: readonly NodeJS.Signals[] = ['SIGHUP', 'SIGINT', 'SIGKILL', 'SIGTERM']
 
 /**
- * Kills a process and its descendants if the input ends without a line. Their process group can include the
- * caller's shell, so it must not be killed as a whole. A stopped process cannot start further ones.
+ * Kills a process and its descendants if the input ends without a line. Their process group is killed only if
+ * the process leads it, because ours can include the caller's shell. A stopped process cannot start further ones.
  */
 const WATCHDOG_SCRIPT = `kill_tree() {
   kill -s STOP "$1" || return
   for child in $(cat /proc/"$1"/task/*/children || pgrep -P "$1"); do kill_tree "$child"; done
   kill -s KILL "$1"
 }
-read -r _ || kill_tree "$1"`
+read -r _ || { kill_tree "$1"; kill -s KILL -- "-$1"; }`
 
-/** An exit code, or the signal that ended a process. */
-export type ExitStatus = number | NodeJS.Signals
+export interface ForegroundResult {
+  readonly status: ExitStatus
+  /** Whether the command has received a signal that requested its end. */
+  readonly wasInterrupted: boolean
+}
 
 export interface ForegroundOptions {
   readonly environment: ProcessTreeOptions['environment']
@@ -61,43 +62,32 @@ export class SpawnError extends Error {
 export async function runInForeground(
   [program = '', ...args]: readonly string[],
   { environment, clock, stopRequested }: ForegroundOptions,
-): Promise<ExitStatus> {
+): Promise<ForegroundResult> {
   const runId = randomUuid(systemRandom)
+  const variables = mergeEnvironment({ ...environment, [RUN_VARIABLE]: runId })
   const relay = new SignalRelay(clock)
-  let releaseWatchdog: (() => Promise<unknown>) | undefined
+  const startedMs = clock.now()
+  let child: ChildProcess
   try {
-    const startedMs = clock.now()
-    const child = spawnProgram(
-      program,
-      args,
-      mergeEnvironment({ ...environment, [RUN_VARIABLE]: runId }),
-    )
+    child = spawnProgram(program, args, variables)
     await once(child, 'spawn')
-    // A signal can be denied, as for sudo. The command then still runs.
-    child.on('error', () => {})
-    relay.target = child
-    releaseWatchdog = startWatchdog(child.pid!, startedMs)
-    void stopRequested?.then(() => child.kill())
-    return await new Promise((resolve) =>
-      child.on('exit', (code, signal) => resolve(code ?? signal!)),
-    )
   } catch (error) {
+    await relay.close()
     throw new SpawnError(program, error as Error)
-  } finally {
-    await Promise.all([relay.close(), releaseWatchdog?.()])
-    // npm and make do not pass a signal on to all their descendants.
-    if (relay.wasInterrupted) terminateLeftovers(`${RUN_VARIABLE}=${runId}`)
   }
-}
-
-/** Ends this process as a child has ended. A shell continues its loop unless the signal itself is the cause. */
-export function exitWithStatus(status: ExitStatus): never {
-  if (typeof status === 'number') process.exit(status)
-  if (!IS_WINDOWS && RAISED_SIGNALS.includes(status)) {
-    process.removeAllListeners(status)
-    process.kill(process.pid, status)
-  }
-  process.exit(128 + constants.signals[status])
+  // A signal can be denied, as for sudo. The command then still runs.
+  child.on('error', () => {})
+  relay.target = child
+  const releaseWatchdog = startWatchdog(child.pid!, startedMs)
+  void stopRequested?.then(() => child.kill())
+  const status = await new Promise<ExitStatus>((resolve) =>
+    child.on('exit', (code, signal) => resolve(code ?? signal!)),
+  )
+  const interruption = await relay.lastInterruption()
+  // npm and make do not pass a signal on to all their descendants, and may not wait for them.
+  if (interruption) await endLeftovers(child.pid!, `${RUN_VARIABLE}=${runId}`, interruption, clock)
+  await Promise.all([relay.close(), releaseWatchdog()])
+  return { status, wasInterrupted: interruption !== undefined }
 }
 
 function mergeEnvironment(added: ForegroundOptions['environment']): NodeJS.ProcessEnv {
@@ -113,7 +103,9 @@ function spawnProgram(
   env: NodeJS.ProcessEnv,
 ): ChildProcess {
   const batchFile = IS_WINDOWS ? findBatchFile(program) : undefined
-  if (batchFile === undefined) return spawn(program, args, { env, stdio: 'inherit' })
+  // The command cannot inherit an ignored SIGHUP from Node, so its own session protects it.
+  const detached = !IS_WINDOWS && ignoresHangup()
+  if (batchFile === undefined) return spawn(program, args, { env, stdio: 'inherit', detached })
   const line = shellLine([batchFile, ...args])
   const isExpanded = (name: string): boolean => line.toUpperCase().includes(`%${name}%`)
   if (/[\r\n]/.test(line) || Object.keys(env).some((name) => isExpanded(name.toUpperCase()))) {

@@ -1,27 +1,78 @@
 import fs from 'node:fs'
+import { type Clock, pause } from '../time/clock.js'
+import type { Interruption } from './signal-relay.js'
+
+const POLL_MS = 50
+/** Maximum time in ms for the processes to clean up. Slower ones keep running. */
+const CLEANUP_MS = 10_000
+/** The bits of SIGINT and SIGQUIT in a signal mask. A script's shell makes its background jobs ignore both. */
+const KEYBOARD_SIGNALS = 0b110n
+
+interface Leftover {
+  readonly pid: number
+  readonly ignoresKeyboard: boolean
+}
 
 /**
- * Sends SIGTERM to the processes of this process group that have inherited a variable. That finds a command's
- * descendants after their parent has exited, and spares daemons, which have their own group. It needs Linux.
+ * Waits for the processes that an interrupted command has left, and sends SIGTERM to those that the signal has not
+ * reached. It spares daemons, which have their own process group. It needs Linux.
  *
- * @param variable `NAME=VALUE`, with a value that no other command has
+ * @param variable `NAME=VALUE`, which only the command's descendants have inherited
  */
-export function terminateLeftovers(variable: string): void {
+export async function endLeftovers(
+  commandPid: number,
+  variable: string,
+  { signal, reachedGroup }: Interruption,
+  clock: Clock,
+): Promise<void> {
   if (!fs.existsSync('/proc/self/stat')) return
-  const ownGroup = groupOf('self')
+  const groups = [groupOf('self'), commandPid]
+  const isKeyboardSignal = signal === 'SIGINT' || signal === 'SIGQUIT'
+  const wasReached = ({ ignoresKeyboard }: Leftover): boolean =>
+    reachedGroup && !(isKeyboardSignal && ignoresKeyboard)
+  const find = (): Leftover[] => findLeftovers(groups, variable)
+  const deadlineMs = clock.monotonicMs() + CLEANUP_MS
+  const waitWhile = async (condition: () => boolean): Promise<void> => {
+    while (condition() && clock.monotonicMs() < deadlineMs) await pause(clock, POLL_MS)
+  }
+  // A cleanup may still need the others, such as a server in the background.
+  await waitWhile(() => find().some(wasReached))
+  for (const leftover of find()) {
+    if (!wasReached(leftover)) terminateIfPermitted(leftover.pid)
+  }
+  await waitWhile(() => find().length > 0)
+}
+
+function findLeftovers(groups: readonly number[], variable: string): Leftover[] {
+  const found: Leftover[] = []
   for (const pid of fs.readdirSync('/proc').filter((name) => /^\d+$/.test(name))) {
     try {
-      if (groupOf(pid) !== ownGroup) continue
-      const variables = fs.readFileSync(`/proc/${pid}/environ`, 'utf8').split('\0')
-      if (variables.includes(variable)) process.kill(Number(pid), 'SIGTERM')
+      if (!groups.includes(groupOf(pid))) continue
+      if (!fs.readFileSync(`/proc/${pid}/environ`, 'utf8').split('\0').includes(variable)) continue
+      const ignoresKeyboard = (ignoredSignals(pid) & KEYBOARD_SIGNALS) === KEYBOARD_SIGNALS
+      found.push({ pid: Number(pid), ignoresKeyboard })
     } catch {
       // The process has exited, or belongs to another user.
     }
   }
+  return found
 }
 
-function groupOf(pid: string): string | undefined {
+function terminateIfPermitted(pid: number): void {
+  try {
+    process.kill(pid, 'SIGTERM')
+  } catch {
+    // The process has exited, or has changed its user.
+  }
+}
+
+function groupOf(pid: string): number {
   const stat = fs.readFileSync(`/proc/${pid}/stat`, 'utf8')
   // The program's name can contain any character. The state and the parent follow it.
-  return stat.slice(stat.lastIndexOf(') ') + 2).split(' ')[2]
+  return Number(stat.slice(stat.lastIndexOf(') ') + 2).split(' ')[2])
+}
+
+function ignoredSignals(pid: string): bigint {
+  const mask = /^SigIgn:\s*(\w+)$/m.exec(fs.readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]
+  return BigInt(`0x${mask ?? 0}`)
 }

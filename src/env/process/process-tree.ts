@@ -116,7 +116,7 @@ function launchOnPosix(command: Command, options: ProcessTreeOptions): Launched 
 }
 
 /** @returns false if the group no longer exists, or belongs to another user */
-function signalGroup(group: number, signal: NodeJS.Signals | 0): boolean {
+export function signalGroup(group: number, signal: NodeJS.Signals | 0): boolean {
   try {
     return process.kill(-group, signal)
   } catch {

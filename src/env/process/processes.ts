@@ -9,11 +9,6 @@ export const PARENT_VARIABLE = 'SAMSA_PARENT'
 export const STOP_ON_EOF_VARIABLE = 'SAMSA_STOP_ON_EOF'
 /** Whether a process can handle a signal from another one. On Windows, every signal kills it. */
 export const HAS_SIGNALS: boolean = process.platform !== 'win32'
-/**
- * Signals within this interval count as one. Ctrl-C reaches the whole process group, and npm forwards it
- * again.
- */
-export const SAME_SIGNAL_MS = 1000
 
 /** Resolves when stdin is closed. Discards the input. */
 export function stdinClosed(): Promise<void> {

@@ -1,18 +1,21 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import type { Clock } from '../time/clock.js'
-import { HAS_SIGNALS, SAME_SIGNAL_MS } from './processes.js'
+import { signalGroup } from './process-tree.js'
+import { HAS_SIGNALS } from './processes.js'
+import { ignoresHangup, RELAYED_SIGNALS, relaySignals, SAME_SIGNAL_MS } from './signals.js'
 
-const POSIX_SIGNALS = ['SIGHUP', 'SIGINT', 'SIGQUIT', 'SIGTERM', 'SIGUSR1', 'SIGUSR2'] as const
-/** Windows sends Ctrl-C and Ctrl-Break to every process of the console. */
-const CONSOLE_SIGNALS = ['SIGINT', 'SIGBREAK'] as const
-const PROBE_SCRIPT = `trap exit ${POSIX_SIGNALS.join(' ').replaceAll('SIG', '')}; while read -r _; do echo; done`
+function probeScript(): string {
+  const names = RELAYED_SIGNALS.join(' ').replaceAll('SIG', '')
+  const hangup = ignoresHangup() ? "trap '' HUP;" : ''
+  return `trap exit ${names}; ${hangup} while read -r _; do echo; done`
+}
 
 /**
  * A process in this process group, which exits on a signal. Node does not report a signal's target, but
  * one that the probe has survived was sent to this process alone.
  */
 class GroupProbe {
-  readonly #process = spawn('/bin/sh', ['-c', PROBE_SCRIPT], { stdio: ['pipe', 'pipe', 'ignore'] })
+  readonly #process = spawn('/bin/sh', ['-c', probeScript()], { stdio: ['pipe', 'pipe', 'ignore'] })
   readonly #ended = new Promise<boolean>((resolve) => {
     this.#process.on('exit', () => resolve(true))
     // Without a shell, every signal is forwarded.
@@ -34,43 +37,55 @@ class GroupProbe {
   }
 }
 
+/** A signal that has requested the end of the child. */
+export interface Interruption {
+  readonly signal: NodeJS.Signals
+  /** Whether the child's whole process group has received it, and not only the child. */
+  readonly reachedGroup: boolean
+}
+
 /**
- * Makes a child in this process group receive each signal once. Many test runners skip their cleanup after
- * a second Ctrl-C. From its creation, these signals no longer stop this process.
+ * Makes a child receive each signal once, as if it were in the place of this process. Many test runners skip their
+ * cleanup after a second Ctrl-C. From its creation, these signals no longer stop this process.
  */
 export class SignalRelay {
   target: ChildProcess | undefined
-  /** Whether a signal has requested the end of the child. */
-  wasInterrupted = false
+  #interruption: Interruption | undefined
   #probe = HAS_SIGNALS ? new GroupProbe() : undefined
   #pending = Promise.resolve()
   /** The time at which the whole group last received each signal. */
   readonly #groupSignalMs = new Map<NodeJS.Signals, number>()
+  readonly #endRelay = relaySignals((signal) => {
+    this.#pending = this.#pending.then(() => this.#forward(signal))
+  })
 
-  constructor(private readonly clock: Clock) {
-    for (const name of HAS_SIGNALS ? POSIX_SIGNALS : CONSOLE_SIGNALS) {
-      process.on(name, () => {
-        this.wasInterrupted ||= !name.startsWith('SIGUSR')
-        this.#pending = this.#pending.then(() => this.#forward(name))
-      })
-    }
+  constructor(private readonly clock: Clock) {}
+
+  async lastInterruption(): Promise<Interruption | undefined> {
+    await this.#pending
+    return this.#interruption
   }
 
   async close(): Promise<void> {
-    this.target = undefined
+    this.#endRelay()
     await this.#pending
     await this.#probe?.close()
   }
 
-  async #forward(name: NodeJS.Signals): Promise<void> {
-    const { target } = this
-    if (this.#probe === undefined || target === undefined) return
+  async #forward(signal: NodeJS.Signals): Promise<void> {
     const nowMs = this.clock.monotonicMs()
-    if (await this.#probe.wasSignalled()) {
-      this.#groupSignalMs.set(name, nowMs)
-      this.#probe = new GroupProbe()
+    const wasSentToGroup = (await this.#probe?.wasSignalled()) ?? true
+    if (wasSentToGroup) {
+      this.#groupSignalMs.set(signal, nowMs)
+      this.#probe &&= new GroupProbe()
+      // A child that leads its own group, as timeout does, has not received it. Otherwise, no such group exists.
+      if (HAS_SIGNALS && this.target?.pid !== undefined) signalGroup(this.target.pid, signal)
+    } else {
+      const groupMs = this.#groupSignalMs.get(signal)
+      if (groupMs !== undefined && nowMs - groupMs <= SAME_SIGNAL_MS) return
+      this.target?.kill(signal)
     }
-    const groupMs = this.#groupSignalMs.get(name)
-    if (groupMs === undefined || nowMs - groupMs > SAME_SIGNAL_MS) target.kill(name)
+    if (signal.startsWith('SIGUSR')) return
+    this.#interruption = { signal, reachedGroup: wasSentToGroup }
   }
 }

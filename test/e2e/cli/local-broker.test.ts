@@ -55,7 +55,8 @@ t.test(
     await run(`produce orders hello -b ${port}`)
     const consumer = start(`consume orders -g billing -b ${port}`)
     await until(() => consumer.stdout.includes('hello'), 'the record')
-    t.equal(await consumer.kill('SIGINT'), 130)
+    await consumer.kill('SIGINT')
+    t.match(consumer, { signal: 'SIGINT', stderr: /interrupted after 1 record/ })
     t.match((await run(`groups -b ${port} --lag --json`)).stdout, /"state":"Empty".*"lag":0/)
   },
 )

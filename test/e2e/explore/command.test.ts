@@ -86,7 +86,8 @@ t.test('a hung trial times out, and no process survives', needsLinux, async (t) 
 
 t.test('no process survives Ctrl-C', needsLinux, async (t) => {
   const { command, survivors } = await startHanging(t, 'setsid')
-  t.equal(await command.kill('SIGINT'), 130)
+  await command.kill('SIGINT')
+  t.equal(command.signal, 'SIGINT')
   t.match(command.stdout, /Interrupted/)
   t.same(survivors(), [])
 })

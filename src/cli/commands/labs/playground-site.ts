@@ -5,10 +5,10 @@ import { createNamedFile } from '../../../env/disk/host-files.js'
 import { NodeDisk } from '../../../env/disk/node-disk.js'
 import { systemHttp } from '../../../env/net/node-http.js'
 import { openInBrowser } from '../../../env/process/child-processes.js'
+import { ServerSignals } from '../../../env/process/signals.js'
 import { gunzipSync } from '../../../env/zlib.js'
 import { LIMITS } from '../../../harness/control/control-server.js'
 import type { CommandContext, CommandOutput } from '../../context/command.js'
-import { onStopSignal } from '../../terminal/signals.js'
 
 /** Serves the playground on the loopback addresses until the process is interrupted. */
 export async function serveSite(
@@ -18,13 +18,14 @@ export async function serveSite(
   const files = playgroundFiles()
   const handler = playgroundServer('', () => files)
   const { address, close } = await systemHttp.listen({ port }, async () => handler, LIMITS)
-  const stopped = new Promise(onStopSignal)
+  const signals = new ServerSignals()
+  signals.isReady = true
   const url = `http://${address.host}:${address.port}/`
   print(
     has('json') ? JSON.stringify({ url }) : `The playground is at ${url} (press Ctrl-C to stop)`,
   )
   if (!has('no-browser') && !has('json')) await openInBrowser(url)
-  await stopped
+  await signals.stopped
   await close()
   return { json: undefined, lines: [] }
 }

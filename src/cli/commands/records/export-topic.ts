@@ -1,8 +1,9 @@
 import type { Visit } from '../../../client/consumer/partition-scan.js'
 import { FileReplacement } from '../../../env/disk/file-replacement.js'
-import { createNamedFile, type FileWriter, namedPathType } from '../../../env/disk/host-files.js'
-import { beforeFatalSignal } from '../../../env/process/fatal-signal.js'
+import { createNamedFile, type FileWriter } from '../../../env/disk/host-files.js'
+import { exitProcess } from '../../../env/process/signals.js'
 import { systemClock } from '../../../env/time/clock.js'
+import { gzipSync } from '../../../env/zlib.js'
 import {
   type ExportedLine,
   exportedLine,
@@ -26,6 +27,7 @@ import { openReader, openTransactionsIn, resolveRanges } from './topic-ranges.js
 
 /** Maximum number of characters per write, apart from the last line. */
 const CHUNK_LENGTH = 8_000_000
+const STDOUT_NAMES = ['-', '/dev/stdout', '/dev/fd/1']
 const SELECTION_OPTIONS = [...FILTER_OPTIONS, 'from', 'max', 'last', 'uncommitted']
 
 type Write = (lines: readonly ExportedLine[]) => Promise<void>
@@ -43,17 +45,21 @@ export async function exportTopic(call: CommandContext): Promise<CommandOutput> 
   const collector = call.has('skip-schemas')
     ? undefined
     : new SchemaCollector(async () => store.schemas, topic)
-  // A pipe or a device has no content to protect, and must not delay a signal.
-  const isFile = file !== '-' && namedPathType(file) !== 'other'
-  const replacement = isFile ? FileReplacement.open(file) : undefined
+  const isStdout = STDOUT_NAMES.includes(file)
+  const replacement = isStdout ? undefined : FileReplacement.open(file)
+  const isGzip = /\.gz$/i.test(file)
   // Any other file is opened only when the selection has proved valid.
-  let output = file === '-' ? stdout(call) : replacement
+  let output: FileWriter | undefined = isStdout ? stdout(call) : replacement
   const progress = new Progress(systemClock)
   let exported = 0
+  const writeText = async (text: string): Promise<void> => {
+    output ??= await createNamedFile(file)
+    // A gzip file can consist of several members.
+    await output.write(isGzip ? gzipSync(Buffer.from(text), { level: -1 }) : text)
+  }
   const write = async (lines: readonly ExportedLine[]): Promise<void> => {
     if (lines.length === 0) return
-    output ??= await createNamedFile(file)
-    await output.write(
+    await writeText(
       await exportText(lines, collector, exported === 0 ? reader.partitionCount : undefined),
     )
     exported += lines.length
@@ -63,16 +69,19 @@ export async function exportTopic(call: CommandContext): Promise<CommandOutput> 
     if (replacement) return replacement.isPending ? ` (${file} is unchanged)` : ''
     return output ? ` (the export is incomplete after ${exported} records)` : ''
   }
-  const onInterruption = (): void => {
+  let isRunning = true
+  call.onStopSignal((exitCode) => {
+    if (!isRunning) return
     void replacement?.close()
     progress.clear()
     call.printStderr(errorLine(`interrupted${describeResult()}`))
-  }
-  const removeListener = isFile ? beforeFatalSignal(onInterruption) : undefined
+    // An export cannot be resumed, so it does not wait for a slow broker or output.
+    exitProcess(exitCode)
+  })
   try {
     const read = SELECTION_OPTIONS.some((name) => call.has(name)) ? readSelection : readAll
     await read({ reader, ranges }, write, call)
-    output ??= await createNamedFile(file)
+    if (exported === 0) await writeText('')
     replacement?.commit()
     progress.finish(`exported ${exported} records`)
     for (const stop of openTransactionsIn(ranges)) {
@@ -85,13 +94,13 @@ export async function exportTopic(call: CommandContext): Promise<CommandOutput> 
     }
     throw error
   } finally {
-    removeListener?.()
+    isRunning = false
     progress.clear()
     await Promise.all([output?.close(), store.formats.close()])
   }
   warnings.push(...(collector?.warnings ?? []))
   for (const warning of warnings) call.printStderr(errorLine(`warning: ${warning}`))
-  if (file === '-') return { json: undefined, lines: [] }
+  if (isStdout) return { json: undefined, lines: [] }
   return { json: { exported, warnings }, lines: [`exported ${exported} to ${cell(file)}`] }
 }
 
@@ -99,6 +108,11 @@ function checkOptions(call: CommandContext, file: string): void {
   if (/\.([ct]sv|ya?ml)$/i.test(file)) {
     throw new UsageError(
       `${file}: an export is JSON Lines, so use the extension .jsonl. For other text formats, use samsa records --format`,
+    )
+  }
+  if (/\.(bz2|lz4|xz|zip|zst)$/i.test(file)) {
+    call.notify(
+      `warning: ${file} is not compressed. To compress it with gzip, use the extension .gz`,
     )
   }
   if (FILTER_OPTIONS.some((name) => call.has(name))) return
@@ -140,6 +154,6 @@ function readSelection(topic: TopicRanges, write: Write, call: CommandContext): 
 
 const stdout = (call: CommandContext): FileWriter => ({
   // JSON has already escaped the ASCII control characters.
-  write: (text) => call.write(text.replace(/[\x7f-\uffff]+/g, escapeJson)),
+  write: (text) => call.write(`${text}`.replace(/[\x7f-\uffff]+/g, escapeJson)),
   close: async () => {},
 })

@@ -7,6 +7,7 @@ import { TopicConsumer } from '../../../client/consumer/topic-consumer.js'
 import type { TopicReader } from '../../../client/consumer/topic-reader.js'
 import { EARLIEST, LATEST } from '../../../client/list-offsets.js'
 import { addToMessage } from '../../../util/error-message.js'
+import { counted } from '../../../util/format.js'
 import { shellQuote } from '../../../util/shell-quote.js'
 import type { CommandContext } from '../../context/command.js'
 import { UsageError } from '../../parsing/usage.js'
@@ -88,6 +89,10 @@ export class GroupConsumer {
       throw error
     }
     await this.#close()
+    if (!this.#isStopped) return
+    this.call.notify(
+      `interrupted after ${counted(output.count, 'record')}, which group ${this.#groupId} has committed. To continue after them, repeat the command`,
+    )
   }
 
   async #consume(output: LimitedOutput): Promise<void> {

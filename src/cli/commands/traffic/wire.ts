@@ -1,5 +1,6 @@
 import { addressText, parseAddress } from '../../../env/net/address-text.js'
 import type { NetworkAddress } from '../../../env/net/network.js'
+import { ServerSignals } from '../../../env/process/signals.js'
 import type { CommandForm } from '../../context/command.js'
 import { type ClientProperties, readClientConfig } from '../../context/command-config.js'
 import { bootstrapAddresses } from '../../discovery/bootstrap.js'
@@ -46,10 +47,9 @@ export const tapCommands: readonly CommandForm[] = [
       if (text === undefined) throw new UsageError('--upstream HOST:PORT is required')
       // Loaded on demand, because other commands do not need them.
       const { createLogger } = await import('../../terminal/log.js')
-      const { Signals } = await import('../../terminal/signals.js')
       const { openTap } = await import('./open-tap.js')
       const logger = createLogger('info', isStdoutTerminal() ? 'coloured' : 'json')
-      const signals = new Signals(logger)
+      const signals = new ServerSignals(logger)
       const { bootstrap: upstream } = await chooseTarget(text, environment)
       const tap = await openTap({
         upstream: bootstrapAddresses(upstream),
