@@ -237,6 +237,15 @@ t.test(
   },
 )
 
+t.test('only signals.ts handles signals', async (t) => {
+  const listener =
+    /(?<![#\w])process\.(on|once|addListener|prependListener|prependOnceListener)\((?!'exit')/
+  t.strictSame(
+    sources.filter((file) => listener.test(code.get(file)!)),
+    [join('src', 'env', 'process', 'signals.ts')],
+  )
+})
+
 t.test('timers come from machine-time.ts, which bypasses fake timers', async (t) => {
   const call = /(?<![.\w])(?:(?:set|clear)(?:Timeout|Interval|Immediate)|queueMicrotask)(?=\()/g
   const violations = sources.flatMap((file) => {

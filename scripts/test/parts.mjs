@@ -90,6 +90,7 @@ const ci = [
   },
   { name: 'shells', files: shells, tools: ['zsh', 'fish'] },
   { name: 'projects', files: ['e2e/projects'], timeoutSeconds: 900 },
+  { name: 'signals', files: ['e2e/signals'], tools: ['python', 'make'], timeoutSeconds: 3600 },
   { name: 'crash', files: ['crash/broker'], timeoutSeconds: 600 },
   {
     name: 'swap',
@@ -713,6 +714,13 @@ const soak = [
     timeoutSeconds: 5400,
   },
   { name: 'node-24-whole', files: inProcess, tools: ['node 24'], node: 24 },
+  {
+    name: 'signals-node-26',
+    files: ['e2e/signals'],
+    tools: ['python', 'make', 'node 26'],
+    node: 26,
+    timeoutSeconds: 3600,
+  },
   { name: 'node-26-whole', files: inProcess, tools: ['node 26'], node: 26 },
   {
     name: 'soak',

@@ -98,6 +98,10 @@ const tools = {
     present: () => succeeds('curl --json x --version'),
     install: [`${sudo}apt-get update -q`, `${sudo}apt-get install -qy curl`],
   },
+  make: {
+    present: () => succeeds('command -v make'),
+    install: [`${sudo}apt-get update -q`, `${sudo}apt-get install -qy make`],
+  },
   jq: {
     present: () => succeeds('command -v jq'),
     install: [`${sudo}apt-get update -q`, `${sudo}apt-get install -qy jq`],

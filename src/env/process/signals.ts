@@ -8,6 +8,7 @@
 //   be in effect, which is without a terminal.
 
 import { spawnSync } from 'node:child_process'
+import { closeSync } from 'node:fs'
 import { constants } from 'node:os'
 import { isatty } from 'node:tty'
 import type { Logger } from '../logger.js'
@@ -42,8 +43,8 @@ const stopListeners = new Set<StopListener>()
 let relay: ((signal: NodeJS.Signals) => void) | undefined
 let onSlowStop = (): void => {}
 let isServer = false
-let isOutputTerminal = false
-let isInputTerminal = false
+/** The standard streams that were terminals at the start. One that has closed is no longer recognized. */
+let terminals: readonly number[] = []
 /** The signal that has interrupted this process. */
 let stopSignal: NodeJS.Signals | undefined
 /** The time of that signal, or of the last one that was relayed. */
@@ -56,10 +57,7 @@ let stopMs: number | undefined
  */
 export function installSignalPolicy(notifySlowStop: () => void): void {
   onSlowStop = notifySlowStop
-  // A terminal that has closed is no longer recognized.
-  isOutputTerminal = isatty(STDOUT) || isatty(STDERR)
-  // The nohup of macOS does not redirect the input.
-  isInputTerminal = process.platform === 'linux' && isatty(STDIN)
+  terminals = [STDIN, STDOUT, STDERR].filter(isatty)
   if (ignoresHangup()) handle(['SIGHUP'])
   // Process 1 of a container receives only the signals that it handles.
   if (process.pid === 1) handle(STOP_SIGNALS)
@@ -67,7 +65,9 @@ export function installSignalPolicy(notifySlowStop: () => void): void {
 
 /** Tests whether SIGHUP is ignored. A server whose output is redirected outlives the terminal of its input. */
 export function ignoresHangup(): boolean {
-  return !isOutputTerminal && (isServer || !isInputTerminal)
+  // The nohup of macOS does not redirect the input.
+  const checksInput = !isServer && process.platform === 'linux'
+  return !terminals.some((descriptor) => descriptor !== STDIN || checksInput)
 }
 
 /**
@@ -159,12 +159,12 @@ export function exitAfterPendingSignals(status: ExitStatus): void {
 
 /** Ends the process with this status, or by the signal that has interrupted it. */
 export function exitProcess(status: ExitStatus): never {
-  // If the terminal has closed, an exit would fail to reset it, and dump core.
   const endsBySignal = !isServer || stopSignal === 'SIGHUP'
   const end = endsBySignal ? (stopSignal ?? status) : status
-  if (typeof end === 'number') process.exit(end)
-  if (HAS_SIGNALS && RAISED_SIGNALS.includes(end)) raise(end)
-  process.exit(exitCodeOf(end))
+  if (typeof end !== 'number' && HAS_SIGNALS && RAISED_SIGNALS.includes(end)) raise(end)
+  // Node would fail to reset a terminal that has closed, and dump core.
+  for (const descriptor of terminals) if (!isatty(descriptor)) closeSync(descriptor)
+  process.exit(typeof end === 'number' ? end : exitCodeOf(end))
 }
 
 /** Returns only in process 1, which a signal without a handler does not affect. */

@@ -68,3 +68,17 @@ t.test('an export keeps links, permissions and descriptors', LINUX, async (t) =>
     )
   }
 })
+
+t.test('a .gz file is compressed, and /dev/stdout gets only the records', LINUX, async (t) => {
+  for (const script of [
+    '"$@" new.jsonl.gz; "$@" new.jsonl.gz; gunzip < new.jsonl.gz > backup',
+    '"$@" /dev/stdout > backup',
+  ]) {
+    const { read, start } = setUp(t)
+    t.equal(await start(script).ended(), 0, script)
+    t.match(read('backup'), /^(\{.*xxx.*\n){2}$/)
+  }
+  const command = setUp(t).start('"$@" new.jsonl.zst')
+  await command.ended()
+  t.match(command.stderr, /new.jsonl.zst is not compressed/)
+})

@@ -5,7 +5,6 @@ import type { CommandContext, CommandForm, CommandOutput } from '../../context/c
 import { parseChoice, parsePort, parseSetting } from '../../parsing/option-values.js'
 import { UsageError } from '../../parsing/usage.js'
 import { parseDuration } from '../../parsing/values.js'
-import { onStopSignal } from '../../terminal/signals.js'
 import { escapeControls, printStderr } from '../../terminal/terminal.js'
 
 const EXIT_CODES = { passed: 0, failed: 1, broken: 2, inconclusive: 3 } as const
@@ -75,7 +74,7 @@ async function run(call: CommandContext): Promise<CommandOutput> {
   }
   const { progressLine, reportLines } = await import('../../../explore/verdict/report.js')
   const stop = new AbortController()
-  onStopSignal((exitCode) => stop.abort(exitCode))
+  call.onStopSignal((exitCode) => stop.abort(exitCode))
   const result = await explore({
     test: args,
     run: value('run'),

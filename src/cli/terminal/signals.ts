@@ -1,1 +1,0 @@
-export { onStopSignal } from '../../env/process/signals.js'

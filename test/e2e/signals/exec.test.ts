@@ -1,0 +1,68 @@
+// `samsa exec -- COMMAND` behaves as COMMAND does.
+
+import fs from 'node:fs'
+import { join } from 'node:path'
+import t, { type Test } from 'tap'
+import { skipUnlessLinux } from '../../support/platform.js'
+import { ciOrSoak } from '../../support/soak.js'
+import { until } from '../../support/until.js'
+import { Job, python, SAMSA } from './job.js'
+import { cases, describeSituation, isHangupIgnored, type Situation } from './situations.js'
+
+const LINUX = skipUnlessLinux('needs /proc')
+/** The modes of program.py, and "cleanup" under timeout, which leaves the process group. */
+const MODES = ['plain', 'cleanup', 'code', 'parent', 'timeout']
+const once = { times: 1, hasTerminal: true, caller: 'bash' } as const
+const FORMER_FAULTS: [Situation, string][] = [
+  [{ ...once, signal: 'SIGINT', target: 'terminal' }, 'timeout'],
+  [{ ...once, signal: 'SIGINT', target: 'terminal' }, 'parent'],
+  [{ ...once, signal: 'SIGHUP', target: 'group', caller: 'nohup' }, 'plain'],
+  [{ ...once, signal: 'SIGHUP', target: 'terminal', caller: 'timeout' }, 'code'],
+]
+
+t.setTimeout(ciOrSoak(300_000, 3_600_000))
+
+async function observe(t: Test, situation: Situation, command: string[]) {
+  const job = new Job(t, situation, command)
+  await until(() => job.read('events') !== '', 'the program to start')
+  await job.interrupt()
+  // A FIFO that is open for both directions does not block.
+  const gate = fs.openSync(join(job.directory, 'gate'), 'r+')
+  await job.ended().finally(() => fs.closeSync(gate))
+  return { events: job.read('events').trim().split('\n'), end: job.end, next: job.hasContinued }
+}
+
+for (const [situation, mode] of [...FORMER_FAULTS, ...cases(MODES)]) {
+  t.test(`${mode}: ${describeSituation(situation)}`, LINUX, async (t) => {
+    // Under a script, timeout itself would not get Ctrl-C. The reference is therefore the program without it.
+    const program = [...python('program.py'), mode === 'timeout' ? 'cleanup' : mode]
+    const command = mode === 'timeout' ? ['timeout', '300', ...program] : program
+    const expected = await observe(
+      t,
+      situation,
+      isHangupIgnored(situation) ? ['nohup', ...program] : program,
+    )
+    const actual = await observe(t, situation, [...SAMSA, 'exec', '--', ...command])
+    // A signal to the parent alone would leave its child running without a broker.
+    const isOrphaned = mode === 'parent' && expected.events.includes('finished')
+    if (isOrphaned && actual.events.includes('SIGTERM') && !isHangupIgnored(situation)) {
+      expected.events = ['ready', 'SIGTERM', 'cleaned up']
+    }
+    // These programs repeat a signal, and the kernel may merge the copies.
+    if (mode === 'timeout' || ['timeout', 'make', 'npm'].includes(situation.caller)) {
+      for (const each of [expected, actual]) each.events = [...new Set(each.events)]
+    }
+    t.strictSame(actual, expected)
+  })
+}
+
+t.test("Ctrl-C ends a script's background job, and prints no report", LINUX, async (t) => {
+  const situation = { ...once, signal: 'SIGINT', target: 'terminal', caller: 'direct' } as const
+  const script = 'trap "exit 130" INT; sleep 300 & sh -c "echo started; exec sleep 300"'
+  const job = new Job(t, situation, [...SAMSA, 'exec', '--', 'sh', '-c', script])
+  await until(() => job.output.includes('started'), 'the script to start')
+  await job.interrupt()
+  await job.ended()
+  t.equal(job.end, 130)
+  t.notMatch(job.output, /report|warning/)
+})
