@@ -4,10 +4,15 @@ import { signalGroup } from './process-tree.js'
 import { HAS_SIGNALS } from './processes.js'
 import { ignoresHangup, RELAYED_SIGNALS, relaySignals, SAME_SIGNAL_MS } from './signals.js'
 
+/** The probe's exit code is this number plus the index of its signal in `RELAYED_SIGNALS`. */
+const FIRST_EXIT_CODE = 100
+
 function probeScript(): string {
-  const names = RELAYED_SIGNALS.join(' ').replaceAll('SIG', '')
-  const hangup = ignoresHangup() ? "trap '' HUP;" : ''
-  return `trap exit ${names}; ${hangup} while read -r _; do echo; done`
+  const traps = RELAYED_SIGNALS.map((signal, i) => {
+    const action = signal === 'SIGHUP' && ignoresHangup() ? '' : `exit ${FIRST_EXIT_CODE + i}`
+    return `trap '${action}' ${signal.slice('SIG'.length)}`
+  })
+  return [...traps, 'while read -r _; do echo; done'].join('; ')
 }
 
 /**
@@ -16,16 +21,18 @@ function probeScript(): string {
  */
 class GroupProbe {
   readonly #process = spawn('/bin/sh', ['-c', probeScript()], { stdio: ['pipe', 'pipe', 'ignore'] })
-  readonly #ended = new Promise<boolean>((resolve) => {
-    this.#process.on('exit', () => resolve(true))
+  readonly #ended = new Promise<NodeJS.Signals | undefined>((resolve) => {
+    this.#process.on('exit', (code, signal) =>
+      resolve(signal ?? RELAYED_SIGNALS[code! - FIRST_EXIT_CODE]),
+    )
     // Without a shell, every signal is forwarded.
-    this.#process.on('error', () => resolve(false))
+    this.#process.on('error', () => resolve(undefined))
     this.#process.stdin.on('error', () => {})
   })
 
-  wasSignalled(): Promise<boolean> {
-    const responded = new Promise<boolean>((resolve) => {
-      this.#process.stdout.once('data', () => resolve(false))
+  receivedSignal(): Promise<NodeJS.Signals | undefined> {
+    const responded = new Promise<undefined>((resolve) => {
+      this.#process.stdout.once('data', () => resolve(undefined))
     })
     this.#process.stdin.write('\n')
     return Promise.race([this.#ended, responded])
@@ -62,6 +69,11 @@ export class SignalRelay {
   constructor(private readonly clock: Clock) {}
 
   async lastInterruption(): Promise<Interruption | undefined> {
+    // Node can report the child's exit before the signal that has caused it.
+    this.#pending = this.#pending.then(async () => {
+      const signal = await this.#probe?.receivedSignal()
+      if (signal !== undefined) this.#record(signal, true)
+    })
     await this.#pending
     return this.#interruption
   }
@@ -74,7 +86,8 @@ export class SignalRelay {
 
   async #forward(signal: NodeJS.Signals): Promise<void> {
     const nowMs = this.clock.monotonicMs()
-    const wasSentToGroup = (await this.#probe?.wasSignalled()) ?? true
+    const wasSentToGroup =
+      this.#probe === undefined || (await this.#probe.receivedSignal()) !== undefined
     if (wasSentToGroup) {
       this.#groupSignalMs.set(signal, nowMs)
       this.#probe &&= new GroupProbe()
@@ -85,7 +98,10 @@ export class SignalRelay {
       if (groupMs !== undefined && nowMs - groupMs <= SAME_SIGNAL_MS) return
       this.target?.kill(signal)
     }
-    if (signal.startsWith('SIGUSR')) return
-    this.#interruption = { signal, reachedGroup: wasSentToGroup }
+    this.#record(signal, wasSentToGroup)
+  }
+
+  #record(signal: NodeJS.Signals, reachedGroup: boolean): void {
+    if (!signal.startsWith('SIGUSR')) this.#interruption = { signal, reachedGroup }
   }
 }
