@@ -1,6 +1,7 @@
 import type { OffsetRange } from '../../../client/consumer/fetched-records.js'
 import type { Visit } from '../../../client/consumer/partition-scan.js'
 import type { TopicReader } from '../../../client/consumer/topic-reader.js'
+import { isHeapNearlyFull } from '../../../env/process/heap.js'
 import { recordView } from '../../../observe/inspect/record-view.js'
 import { type RecordModel, recordModel } from '../../../operations/models.js'
 import type { DecodedRecord } from './record-decoder.js'
@@ -46,6 +47,7 @@ async function readBackward(
       for await (const chunk of select(pending.splice(0))) {
         found = found.concat(chunk).slice(newest.length - count)
       }
+      requireHeap(count)
     }
     await reader.read({ topic, partition, from, to }, visit, flush)
     newest = found.concat(newest)
@@ -53,6 +55,14 @@ async function readBackward(
     step = Math.min(4 * step, MAX_STEP)
   }
   return newest
+}
+
+/** @throws Error if the records that are held could exhaust the heap */
+function requireHeap(count: number): void {
+  if (!isHeapNearlyFull()) return
+  throw new Error(
+    `--last ${count} holds its records in memory, and they do not fit in Node's heap. Use a smaller number, read from a position with --from, or raise the limit with NODE_OPTIONS=--max-old-space-size=MEGABYTES`,
+  )
 }
 
 /** Merges the ends of two lists by timestamp, and keeps the order within each. */

@@ -34,7 +34,12 @@ export class LimitedOutput {
 
   async print(selected: readonly DecodedRecord[]): Promise<void> {
     const shown = selected.slice(0, this.max - this.count)
-    await this.printer.add(shown)
+    // Formatting all records of `--last` at once would double their memory.
+    let at = 0
+    do {
+      await this.printer.add(shown.slice(at, at + STEP_RECORDS))
+      at += STEP_RECORDS
+    } while (at < shown.length)
     this.count += shown.length
     this.#lastOffset = shown.at(-1)?.model.offset ?? this.#lastOffset
     this.isTruncated ||= shown.length < selected.length
