@@ -35,6 +35,7 @@ export async function* textChunks(
     try {
       return decoder.decode(chunk, { stream })
     } catch {
+      if (!stream) throw new TypeError('the text ends within a character, so it is incomplete')
       throw encodingError(decoder.encoding, Uint8Array.from([...lastLine, ...chunk]), lineFeeds)
     }
   }
@@ -56,6 +57,8 @@ export interface LineChunk {
   readonly lines: string
   /** The 1-based number of the first line. */
   readonly firstLine: number
+  /** Set for the last line of a text that has no final line end. */
+  readonly isUnterminated?: boolean
 }
 
 /**
@@ -82,7 +85,13 @@ export async function* lineChunks(
     if (held.length <= maxLength) continue
     throw new SizeLimitError(`line ${firstLine} exceeds the limit of ${maxLength} characters`)
   }
-  if (held !== '') yield { lines: held, firstLine }
+  if (held === '') return
+  // The held text can start with a line whose CR ended a chunk.
+  const last = held.lastIndexOf('\r') + 1
+  if (last > 0) yield { lines: held.slice(0, last), firstLine }
+  if (last === held.length) return
+  firstLine += splitLines(held.slice(0, last)).length - 1
+  yield { lines: held.slice(last), firstLine, isUnterminated: true }
 }
 
 /** @param linesBefore the number of lines that precede the bytes */

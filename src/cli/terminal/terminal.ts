@@ -1,9 +1,10 @@
+import { stdinChunks } from '../../env/process/stdin.js'
 import { isStdoutFile, writeStdoutFile } from '../../env/process/stdout-file.js'
 import { once } from '../../protocol/once.js'
 import { unicodeEscape } from '../../util/bidi.js'
 import { OutputError } from './output-error.js'
 
-export const inputBytes = (): AsyncIterable<Buffer> => process.stdin
+export const inputBytes = stdinChunks
 
 const writesToFile = once(isStdoutFile)
 /** The first error of stdout. Later writes fail too, so that the output has no gap. */

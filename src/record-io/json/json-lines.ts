@@ -45,9 +45,9 @@ export function parseJsonLines(chunk: LineChunk, topicOf: TopicOf): SourceRecord
 }
 
 /** Returns the lines that are not blank. */
-export const linesOf = ({ lines, firstLine }: LineChunk): JsonItem[] =>
+export const linesOf = ({ lines, firstLine, isUnterminated }: LineChunk): JsonItem[] =>
   splitLines(lines)
-    .map((text, i) => ({ text, line: firstLine + i, column: 1, isLine: true }))
+    .map((text, i) => ({ text, line: firstLine + i, column: 1, isLine: true, isUnterminated }))
     .filter(({ text }) => text.trim() !== '')
 
 /** Splits a file into the elements of an `array` or of a field, into `documents`, or else into lines. */
@@ -196,12 +196,28 @@ function sourceRecord(
   }
 }
 
+/** The start of each line of an export. */
+const EXPORTED_LINE = /^\{"partition":\d+,/
+
+/** Tests whether an invalid last line is the start of a row, which has an unclosed string or bracket. */
+function isLineCut({ text, line }: JsonItem): boolean {
+  const isRow = line > 1 ? /^\s*\{/.test(text) : EXPORTED_LINE.test(text)
+  return isRow && new JsonSplitter(0).split(`${text}\n`).length === 0
+}
+
 /** @throws TypeError with the line and column */
-export function parseItem({ text, line, column, isLine, gaps }: JsonItem): Json {
+export function parseItem(item: JsonItem): Json {
+  const { text, line, column, isLine, gaps } = item
   try {
     return parseJson(text, EXACT_JSON)
   } catch (error) {
     if (!(error instanceof JsonError)) throw error
+    if (item.isUnterminated && isLineCut(item)) {
+      throw new TypeError(
+        `the file is incomplete, because it ends within line ${line}. Export or copy it again, or remove that line to load the others`,
+        { cause: error },
+      )
+    }
     const hint =
       error.offset < text.length || !isLine
         ? ''
@@ -214,7 +230,8 @@ export function parseItem({ text, line, column, isLine, gaps }: JsonItem): Json 
     const found = positionAt(text.slice(start.offset), error.offset - start.offset)
     const at = found.column + (found.line === 1 ? start.column - 1 : 0)
     const message = `line ${start.line + found.line - 1}: ${error.reason} at column ${at}${hint}`
-    if (!isLine) throw new TypeError(message, { cause: error })
+    // As text, the lines of an export would be stored with their envelopes.
+    if (!isLine || EXPORTED_LINE.test(text)) throw new TypeError(message, { cause: error })
     throw new ReadingError(message, [{ ...AS_LINES, action: 'load each line as unchecked text' }])
   }
 }

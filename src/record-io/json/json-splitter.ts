@@ -19,6 +19,8 @@ export interface JsonItem extends Position {
   readonly text: string
   /** Whether the text is a whole line of a file with one row per line. */
   readonly isLine?: boolean
+  /** Whether that line is the last, and has no line end. */
+  readonly isUnterminated?: boolean | undefined
   /** The document's field whose array has this element. */
   readonly field?: string | undefined
   /** The place in a document, which replaces the position in errors. */

@@ -1,4 +1,5 @@
 /** Decides how to read a data file. `samsa import`, seeds and the console all use this decision. */
+import { LINE_END } from '../../util/text.js'
 import { jsonItems } from '../json/json-lines.js'
 import { arrayFields, JsonSplitter } from '../json/json-splitter.js'
 import type { OpenedContent } from '../read/file-content.js'
@@ -166,7 +167,11 @@ function objectFormatOf(
 ): 'documents' | 'json' {
   const [first, second] = new JsonSplitter(0).split(`${text}\n`)
   const isIndented = lines[0]!.trim() === '{' || (!isWholeFile && /^\s/.test(lines[1] ?? ''))
-  if (first === undefined ? !isIndented : !isJson(first.text))
+  const spansLines =
+    LINE_END.test(text.trim()) &&
+    !most(lines.slice(1), isJsonStructure) &&
+    (!isWholeFile || arrayReadings(text).length > 0)
+  if (first === undefined ? !isIndented && !spansLines : !isJson(first.text))
     return isIndented ? 'documents' : 'json'
   if (second !== undefined) return 'documents'
   const isSchema = /"type"\s*:\s*"record"|"\$schema"/.test(text)

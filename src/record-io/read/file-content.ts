@@ -2,6 +2,7 @@ import { yieldToEventLoop } from '../../env/time/scheduler.js'
 import { createGunzip } from '../../env/zlib.js'
 import { pipeThrough } from '../../protocol/records/zlib-stream.js'
 import { DEFAULT_LIMITS, MIB, type ReadLimits, requireFileSize } from './read-limits.js'
+import { FileChangedError, repeatable } from './repeatable-content.js'
 
 /** Text, its bytes, or a function that reads the bytes from their start. */
 export type FileContent = string | Uint8Array | (() => AsyncIterable<Uint8Array>)
@@ -19,32 +20,49 @@ const CHUNK_SIZE = 64 * 1024
 const GZIP_MAGIC = /^1f8b/
 const AVRO_MAGIC = /^4f626a01/
 const MAGIC_BYTES = 262
-const compressed = (tool: string): string =>
-  `the file is compressed with ${tool}: decompress it first`
-/** Patterns for the first bytes, in hex. */
-const UNSUPPORTED: readonly (readonly [RegExp, string])[] = [
-  [GZIP_MAGIC, compressed('gzip twice')],
-  [/^425a683.(314159|177245)/, compressed('bzip2')],
-  [/^fd377a585a00/, compressed('xz')],
-  [/^28b52ffd/, compressed('zstd')],
-  [/^04224d18/, compressed('lz4')],
-  [/^.{512}007573746172/, 'the file is a tar archive: extract it first'],
-  [/^504b0304/, 'the file is a ZIP archive or a workbook: extract it, or save it as CSV'],
-  [/^5041523115/, 'Parquet is not supported: convert the file to JSON Lines, CSV or Avro'],
+const ADVICE_FOR_COMPRESSION = 'decompress it first'
+/** Patterns for the first bytes in hex, with the format and the way to convert it. */
+const BINARY_FORMATS: readonly (readonly [RegExp, string, string])[] = [
+  [/^1f8b08/, 'compressed with gzip', ADVICE_FOR_COMPRESSION],
+  [/^425a683.(314159|177245)/, 'compressed with bzip2', ADVICE_FOR_COMPRESSION],
+  [/^fd377a585a00/, 'compressed with xz', ADVICE_FOR_COMPRESSION],
+  [/^28b52ffd/, 'compressed with zstd', ADVICE_FOR_COMPRESSION],
+  [/^04224d18/, 'compressed with lz4', ADVICE_FOR_COMPRESSION],
+  [/^.{512}007573746172/, 'a tar archive', 'extract it first'],
+  [/^504b0304/, 'a ZIP archive or a workbook', 'extract it, or save it as CSV'],
+  [
+    /^5041523115/,
+    'in the Parquet format, which is not supported',
+    'convert it to JSON Lines, CSV or Avro',
+  ],
+  [AVRO_MAGIC, 'an Avro container', 'load it with samsa import'],
+  [/^(fffe0000|0000feff)/, 'UTF-32 text', 'save it as UTF-8'],
 ]
+
+/** Recognizes a format whose bytes are not lines of text, given the start of a file. */
+export function binaryFormatOf(start: Buffer): { name: string; advice: string } | undefined {
+  const magic = start.toString('hex', 0, MAGIC_BYTES)
+  const found = BINARY_FORMATS.find(([pattern]) => pattern.test(magic))
+  return found && { name: found[1], advice: found[2] }
+}
 
 /** Detects binary formats by their first bytes. @throws TypeError for an unsupported one */
 export async function openContent(
-  content: FileContent,
+  given: FileContent,
   limits = DEFAULT_LIMITS,
 ): Promise<OpenedContent> {
-  const isGzip = GZIP_MAGIC.test(await magicOf(byteChunks(content)))
+  const content = typeof given === 'function' ? repeatable(given) : given
+  const isGzip = GZIP_MAGIC.test((await startOf(byteChunks(content))).toString('hex'))
   const chunks = () => byteChunks(isGzip ? () => gunzip(content) : content)
-  const magic = await magicOf(chunks())
-  for (const [pattern, problem] of UNSUPPORTED)
-    if (pattern.test(magic)) throw new TypeError(problem)
+  const start = await startOf(chunks())
+  const isAvro = AVRO_MAGIC.test(start.toString('hex'))
+  const format = isAvro ? undefined : binaryFormatOf(start)
+  if (format !== undefined) {
+    const subject = isGzip ? 'the content of the gzip file' : 'the file'
+    throw new TypeError(`${subject} is ${format.name}: ${format.advice}`)
+  }
   if (isGzip && Number.isFinite(limits.fileBytes)) await checkExpandedSize(content, limits)
-  return { isGzip, isAvro: AVRO_MAGIC.test(magic), limits, chunks }
+  return { isGzip, isAvro, limits, chunks }
 }
 
 /** Decompression is much faster than parsing, so this extra pass makes a refusal quick. */
@@ -56,15 +74,16 @@ async function checkExpandedSize(content: FileContent, limits: ReadLimits): Prom
   }
 }
 
-async function magicOf(chunks: AsyncIterable<Buffer>): Promise<string> {
-  for await (const chunk of chunks) return chunk.toString('hex', 0, MAGIC_BYTES)
-  return ''
+async function startOf(chunks: AsyncIterable<Buffer>): Promise<Buffer> {
+  for await (const chunk of chunks) return chunk.subarray(0, MAGIC_BYTES)
+  return Buffer.alloc(0)
 }
 
 async function* gunzip(content: FileContent, chunkSize = CHUNK_SIZE): AsyncGenerator<Buffer> {
   try {
     yield* pipeThrough(createGunzip({ chunkSize }), byteChunks(content))
   } catch (error) {
+    if (error instanceof FileChangedError) throw error
     throw new TypeError(`cannot decompress the gzip file: ${(error as Error).message}`, {
       cause: error,
     })

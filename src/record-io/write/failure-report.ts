@@ -13,11 +13,15 @@ const REJECTIONS: readonly ErrorCode[] = [
 /** The rejection of a batch's retry. An earlier attempt may have been appended. */
 export class RejectedRetryError extends KafkaError {}
 
+/** A failure before any attempt to send a batch, such as a partition without a leader. */
+export class UnsentBatchError extends KafkaError {}
+
 /** Whether a batch has certainly not been written. */
 export const isRejection = (error: Error): boolean =>
-  error instanceof KafkaError &&
-  !(error instanceof RejectedRetryError) &&
-  REJECTIONS.includes(error.code)
+  error instanceof UnsentBatchError ||
+  (error instanceof KafkaError &&
+    !(error instanceof RejectedRetryError) &&
+    REJECTIONS.includes(error.code))
 
 /** The state of a write that has failed. */
 export interface FailedWrite {

@@ -15,7 +15,7 @@ import { groupBy } from '../../util/group-by.js'
 import type { RecordSeed } from '../values/record-seed.js'
 import { bytesOf, wellFormed } from '../values/seed-value.js'
 import { timestampMs } from '../values/timestamp.js'
-import { RejectedRetryError } from './failure-report.js'
+import { RejectedRetryError, UnsentBatchError } from './failure-report.js'
 
 /** The last version that does not add partitions to a transaction implicitly (KIP-890). */
 const PRODUCE_VERSION = 11
@@ -212,7 +212,12 @@ export class TopicWriter {
     }
     const leader = this.brokers.leader(topic, partition, { ...route, onFailedAttempt })
     const data = [{ index: partition, records: bytes }]
-    const [response] = await sendBatches(leader, { topic, transactionalId }, data, PRODUCE_VERSION)
+    const sending = sendBatches(leader, { topic, transactionalId }, data, PRODUCE_VERSION)
+    const [response] = await sending.catch((error) => {
+      // Only a client that retries reports its attempts.
+      if (isRetry || !this.brokers.withFailover || !(error instanceof KafkaError)) throw error
+      throw new UnsentBatchError(error.code, error.message, { cause: error })
+    })
     const { errorCode, errorMessage, baseOffset, recordErrors } = response!
     if (errorCode === ErrorCode.NONE) return { partition, offset: baseOffset, count: batch.length }
     const [invalid] = recordErrors

@@ -40,17 +40,26 @@ export async function guardedWrite(
   )
 }
 
-/** Returns a function that sends a batch, or throws after Ctrl-C. */
-export function interruptible(call: CommandContext): <T>(send: () => Promise<T>) => Promise<T> {
+export class InterruptedError extends Error {}
+
+/**
+ * Returns a function that runs one step of a write, or throws InterruptedError after Ctrl-C.
+ *
+ * @param graceMs the time for which a running step may still finish
+ */
+export function interruptible(
+  call: CommandContext,
+  graceMs = GRACE_MS,
+): <T>(send: () => Promise<T>) => Promise<T> {
   let stopCode: number | undefined
   let abandonBatch = (): void => {}
   const interruption = (): Error => {
     call.setExitCode?.(stopCode!)
-    return new Error('the write was interrupted')
+    return new InterruptedError('the write was interrupted')
   }
   call.onStopSignal((exitCode) => {
     stopCode = exitCode
-    call.clock.after(GRACE_MS, () => abandonBatch())
+    call.clock.after(graceMs, () => abandonBatch())
   })
   return (send) => {
     if (stopCode !== undefined) throw interruption()

@@ -75,6 +75,11 @@ export class ProducedLines {
 
   add(lines: readonly number[]): void {
     this.count += lines.length
+    this.skip(lines)
+  }
+
+  /** Marks lines as done, without counting them. */
+  skip(lines: readonly number[]): void {
     for (const line of lines) this.#later.add(line)
     while (this.#later.delete(this.#prefix)) this.#prefix++
   }

@@ -1,12 +1,14 @@
 // Reads the keys and values of `samsa produce` from its arguments, a file or stdin.
 
 import { fileChunks } from '../../../env/disk/host-files.js'
+import { decodeMarkedText } from '../../../record-io/read/marked-text.js'
 import { readLine } from '../../../record-io/read/text-lines.js'
 import { InvalidValueError } from '../../../record-io/schemas/schema-serializer.js'
+import { listed } from '../../../util/format.js'
 import type { CommandContext } from '../../context/command.js'
 import { UsageError } from '../../parsing/usage.js'
 import { inputLines } from '../../terminal/input-lines.js'
-import { isStdinTerminal, printStderr } from '../../terminal/terminal.js'
+import { errorLine, isStdinTerminal, printStderr } from '../../terminal/terminal.js'
 import { blankLineNotifier } from './spelling-notices.js'
 
 export interface KeyAndValue {
@@ -17,6 +19,12 @@ export interface KeyAndValue {
 /** The input formats of rpk that are lines with an optional key. */
 const LINE_FORMAT = /^(?:%k([^%{][^%]*))?%v(?:\\n|\n)$/
 
+const FILE_ERRORS: Readonly<Record<string, string>> = {
+  ENOENT: 'no such file',
+  EISDIR: 'it is a directory',
+}
+const [TAB, SPACE] = [0x09, 0x20]
+
 /** Returns a string with one character per byte, so that a line need not be valid UTF-8. */
 const byteString = (text: string | undefined): string | undefined =>
   text && Buffer.from(text).toString('latin1')
@@ -25,32 +33,61 @@ const bytesOf = (text: string | null): Buffer | null =>
   text === null ? null : Buffer.from(text, 'latin1')
 
 /** Returns the input in batches of lines. @throws UsageError */
-export function inputBatches(
-  call: CommandContext,
-): Iterable<readonly Buffer[]> | AsyncIterable<readonly Buffer[]> {
+export function inputBatches(call: CommandContext): AsyncGenerator<readonly Buffer[]> {
   const [values, file] = [call.args.slice(1), call.value('file')]
   if (file !== undefined) {
     if (values.length > 0) throw new UsageError('--file cannot be used with values')
-    return fileLines(file)
+    return fileLines(call, file)
   }
   if (call.has('tombstone') && call.has('key')) {
     if (values.some(Boolean)) throw new UsageError('--tombstone with --key takes no value')
-    return [[Buffer.alloc(0)]]
+    return oneBatch([''])
   }
-  if (values.length > 0) return [values.map((value) => Buffer.from(value))]
+  if (values.length > 0) return oneBatch(values)
   if (isStdinTerminal()) printStderr('Enter one record per line. Press Ctrl-D to finish.')
-  return inputLines(call.input())
+  return linesOf(call, call.input())
 }
 
-async function* fileLines(file: string): AsyncGenerator<readonly Buffer[]> {
+async function* oneBatch(values: readonly string[]): AsyncGenerator<readonly Buffer[]> {
+  yield values.map((value) => Buffer.from(value))
+}
+
+function linesOf(
+  call: CommandContext,
+  input: AsyncIterable<Buffer>,
+): AsyncGenerator<readonly Buffer[]> {
+  const warn = (problem: string): void => call.printStderr(errorLine(`warning: ${problem}`))
+  return inputLines(decodeMarkedText(input, warn))
+}
+
+async function* fileLines(call: CommandContext, file: string): AsyncGenerator<readonly Buffer[]> {
   try {
-    yield* inputLines(fileChunks(file))
+    yield* linesOf(call, fileChunks(file))
   } catch (error) {
-    const { code, message } = error as NodeJS.ErrnoException
-    throw new Error(`--file ${file}: ${code === 'ENOENT' ? 'no such file' : message}`, {
-      cause: error,
-    })
+    const { code = '', message } = error as NodeJS.ErrnoException
+    throw new Error(`--file ${file}: ${FILE_ERRORS[code] ?? message}`, { cause: error })
   }
+}
+
+/** Warns about an argument in which Node may have replaced bytes. */
+export function notifyReplacedBytes(call: CommandContext): void {
+  const options = ['key', 'header', 'key-separator', 'null-marker', 'format']
+  const isReplaced = (text: string): boolean => text.includes('\ufffd')
+  const places = options
+    .filter((name) => call.values(name).some(isReplaced))
+    .map((name) => `--${name}`)
+  if (call.args.slice(1).some(isReplaced)) places.push('a value')
+  if (places.length === 0) return
+  call.notify(
+    `warning: U+FFFD in ${listed(places)} is used as the bytes ef bf bd. Node replaces invalid UTF-8 in arguments with this character. To store other bytes, pass keys and values on stdin, or use Base64 with samsa import`,
+  )
+}
+
+/** Returns a test for the lines that cannot be records: blank lines without the key separator. */
+export function blankLineTest(call: CommandContext): (line: Buffer) => boolean {
+  const separator = keySeparatorOf(call)
+  if (separator === undefined || call.args.length > 1) return () => false
+  return (line) => line.every((byte) => byte === SPACE || byte === TAB) && !line.includes(separator)
 }
 
 /**

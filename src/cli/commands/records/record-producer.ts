@@ -1,6 +1,5 @@
 import { isUtf8 } from 'node:buffer'
 import { knownTopic } from '../../../client/metadata.js'
-import { namedPathType } from '../../../env/disk/host-files.js'
 import { KafkaOperations } from '../../../operations/kafka-operations.js'
 import type { Operations } from '../../../operations/operations.js'
 import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
@@ -19,11 +18,11 @@ import { ControlApiError } from '../../context/control-client.js'
 import { openSchemaStore, type SchemaStore } from '../../context/schema-store.js'
 import { parseKeyValue, UsageError } from '../../parsing/usage.js'
 import { cell } from '../../terminal/table.js'
-import { errorLine } from '../../terminal/terminal.js'
+import { errorLine, isStdinTerminal } from '../../terminal/terminal.js'
 import { notifyRepeated } from '../common/common-options.js'
-import { interruptible } from './guarded-write.js'
+import { InterruptedError, interruptible } from './guarded-write.js'
 import { ProducedLines } from './produced-lines.js'
-import { inputBatches, lineSplitter } from './record-input.js'
+import { blankLineTest, inputBatches, lineSplitter, notifyReplacedBytes } from './record-input.js'
 import { notifyKcatPartitioner } from './spelling-notices.js'
 import { plainValueWarnings } from './subject-warning.js'
 import { WriteWatch } from './write-watch.js'
@@ -48,8 +47,10 @@ class ReportingProducer {
   /** By partition. The control API reports no offsets. */
   readonly #ranges = new Map<number, WrittenRange>()
   readonly #watch: WriteWatch | undefined
-  /** Ctrl-C is a usual way to end stdin, so only the write of a file reports it. */
-  readonly #unlessInterrupted: ReturnType<typeof interruptible> = (send) => send()
+  /** Guards each batch. */
+  readonly #unlessInterrupted: ReturnType<typeof interruptible>
+  /** Guards a whole write, which also waits for metadata and a producer id. */
+  readonly #unlessAbandoned: ReturnType<typeof interruptible>
 
   constructor(
     call: CommandContext,
@@ -57,11 +58,11 @@ class ReportingProducer {
     private readonly topic: string,
     private readonly written: ProducedLines,
   ) {
+    this.#unlessInterrupted = interruptible(call)
+    this.#unlessAbandoned = interruptible(call)
     if (!(operations instanceof KafkaOperations)) return
     const warn = (loss: string): void => call.printStderr(errorLine(`warning: ${loss}`))
     this.#watch = new WriteWatch(operations.brokers, warn)
-    const file = call.value('file')
-    if (file && namedPathType(file) === 'file') this.#unlessInterrupted = interruptible(call)
   }
 
   async finish(): Promise<void> {
@@ -71,14 +72,15 @@ class ReportingProducer {
   /** @param lines the number of each record in the input */
   async write(records: readonly RecordSeed[], lines: readonly number[]): Promise<void> {
     const { operations, topic, written } = this
-    if (written.count === 0) this.#createdTopic = await this.#isTopicMissing()
+    const send = async (): Promise<void> => {
+      if (written.count === 0) this.#createdTopic = await this.#isTopicMissing()
+      if (operations instanceof KafkaOperations)
+        return this.#produceBatches(operations, records, lines)
+      await operations.produce(topic, records)
+      written.add(lines)
+    }
     try {
-      if (operations instanceof KafkaOperations) {
-        await this.#produceBatches(operations, records, lines)
-      } else {
-        await operations.produce(topic, records)
-        written.add(lines)
-      }
+      await this.#unlessAbandoned(send)
     } catch (error) {
       if (!(error instanceof Error)) throw error
       if (operations instanceof KafkaOperations) error.message += written.describeFailure(error)
@@ -155,6 +157,7 @@ export async function produceInput(call: CommandContext, isTerse: boolean): Prom
   checkOptions(call)
   notifyRepeated(call, ['partition', 'key'])
   notifyKcatPartitioner(call)
+  notifyReplacedBytes(call)
   const hasSubject = PARTS.some((part) => call.has(`${part}-subject`))
   const store = hasSubject ? await openSchemaStore(call) : undefined
   try {
@@ -187,6 +190,7 @@ async function produce(
   const [topic, ...values] = call.args
   const partition = call.integer('partition')
   const split = lineSplitter(call)
+  const isBlank = blankLineTest(call)
   const serializeKeys = await serializerOf(call, store, 'key')
   const common = {
     headers: headersOf(call),
@@ -206,31 +210,61 @@ async function produce(
   const producer = new ReportingProducer(call, await call.operations(), topic!, written)
   let hasPlainValues = false
   let lineCount = 0
-  for await (const batch of inputBatches(call)) {
-    const first = lineCount
-    lineCount += batch.length
-    const lines = batch.map((_, i) => first + i).filter((line) => !written.has(line))
-    if (lines.length === 0) continue
-    const records = await convert(lines.map((line) => batch[line - first]!)).catch((error) => {
+  const writeLines = async (lines: readonly number[], texts: readonly Buffer[]): Promise<void> => {
+    const records = await convert(texts).catch((error) => {
       if (!(error instanceof InvalidValueError)) throw error
       const place = `${unit} ${lines[error.index]! + 1}`
       throw new Error(`${place}: ${error.message}; ${written.summary}`, { cause: error })
     })
-    await producer.write(
-      records.map(({ key, value }) => ({
-        key: key && exactValue(key),
-        value: value && exactValue(value),
-        ...common,
-      })),
-      lines,
-    )
+    const seeds = records.map(({ key, value }) => ({
+      key: key && exactValue(key),
+      value: value && exactValue(value),
+      ...common,
+    }))
+    await producer.write(seeds, lines)
     hasPlainValues ||= records.some(isPlainValue)
+  }
+  for await (const batch of reportingInput(call, written)) {
+    const first = lineCount
+    lineCount += batch.length
+    const textOf = (line: number): Buffer => batch[line - first]!
+    const unwritten = batch.map((_, i) => first + i).filter((line) => !written.has(line))
+    const lines = unwritten.filter((line) => !isBlank(textOf(line)))
+    if (lines.length > 0) await writeLines(lines, lines.map(textOf))
+    written.skip(unwritten.filter((line) => isBlank(textOf(line))))
   }
   await producer.finish()
   if (written.exceeds(lineCount)) throw new Error('the resume token belongs to a longer input')
   const warnings = hasPlainValues ? await plainValueWarnings(call, topic!) : []
   for (const warning of warnings) call.notify(`warning: ${warning}`)
   return producer
+}
+
+/** Yields the input. If it fails or Ctrl-C ends it, the error reports the written lines. */
+async function* reportingInput(
+  call: CommandContext,
+  written: ProducedLines,
+): AsyncGenerator<readonly Buffer[]> {
+  const batches = inputBatches(call)
+  const unlessInterrupted = interruptible(call, 0)
+  try {
+    for (;;) {
+      const { done, value } = await unlessInterrupted(() => batches.next())
+      if (done) return
+      yield value
+    }
+  } catch (error) {
+    if (!(error instanceof Error)) throw error
+    const isInterrupted = error instanceof InterruptedError
+    const isTyped = isStdinTerminal() && !call.has('file')
+    if (isInterrupted && !isTyped && written.count > 0)
+      error.message += written.describeFailure(error)
+    else if (isInterrupted || written.count > 0) addToMessage(error, `; ${written.summary}`)
+    throw error
+  } finally {
+    // This closes the input, but only after a read that is still waiting.
+    void batches.return(undefined).catch(() => {})
+  }
 }
 
 async function requireSameTarget(call: CommandContext, expectedId: string): Promise<void> {

@@ -23,6 +23,6 @@ t.test('lines keep their bytes, wherever the chunks end', async (t) => {
 
 t.test('an endless line is rejected', async (t) => {
   const chunks = [Buffer.from('a\n'), Buffer.alloc(101)]
-  await t.rejects(linesOf(chunks, 100), /input line 2 is longer than 100 bytes/)
+  await t.rejects(linesOf(chunks, 100), /line 2 exceeds the limit of 100 /)
   t.equal((await linesOf(chunks, 101)).length, 2)
 })

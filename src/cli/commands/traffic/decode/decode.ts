@@ -128,17 +128,27 @@ function* openSources(args: readonly string[], options: DecodeOptions): Generato
     yield { path: undefined, sections: decodeStream(inputBytes(), undefined, options) }
     return
   }
-  if (args.every((arg) => disk.stat(arg) === undefined)) {
+  if (args.every((arg) => statOf(disk, arg) === undefined)) {
     yield { path: undefined, sections: decodeBytes(argumentBytes(args), options) }
     return
   }
   for (const arg of args) {
-    const stat = disk.stat(arg)
+    const stat = statOf(disk, arg)
     if (stat === undefined) throw new UsageError(`${arg}: no such file`)
     const paths = stat.isDirectory ? listFiles(disk, arg) : [arg]
     if (paths.length === 0) throw new UsageError(`${arg} contains no broker files`)
     for (const path of paths)
       yield { path, sections: decodeStream(fileChunks(path), path, options) }
+  }
+}
+
+/** Returns undefined also for an argument that is too long to be a path. */
+function statOf(disk: NodeDisk, arg: string): ReturnType<NodeDisk['stat']> {
+  try {
+    return disk.stat(arg)
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENAMETOOLONG') return undefined
+    throw error
   }
 }
 
