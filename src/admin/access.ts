@@ -1,6 +1,6 @@
 import type { RequestClient } from '../client/node-client.js'
 import type { Random } from '../env/random.js'
-import { ErrorCode, requireNone } from '../protocol/errors.js'
+import { ErrorCode, KafkaError, requireNone } from '../protocol/errors.js'
 import {
   AlterUserScramCredentialsRequest,
   AlterUserScramCredentialsResponse,
@@ -12,8 +12,10 @@ import {
   DescribeUserScramCredentialsRequest,
   DescribeUserScramCredentialsResponse,
 } from '../protocol/schema/describe-user-scram-credentials.js'
+import { aclName } from '../security/acl/acl-codes.js'
 import { randomText, saltedPassword } from '../security/sasl/scram/formulas.js'
 import { ScramMechanism } from '../security/sasl/scram/mechanism.js'
+import { requireAllApplied } from './changes.js'
 
 const ACLS_VERSION = 3
 const SCRAM_VERSION = 0
@@ -28,7 +30,11 @@ export type ScramUser = DescribeUserScramCredentialsResponse['results'][number]
 export async function createAcls(client: RequestClient, acls: readonly NewAcl[]): Promise<void> {
   const body = { creations: [...acls] }
   const { results } = await client.send(CreateAclsRequest, CreateAclsResponse, ACLS_VERSION, body)
-  for (const { errorCode, errorMessage } of results) requireNone(errorCode, errorMessage)
+  const outcomes = results.map((result, i) => ({
+    name: describeAcl(acls[i]!),
+    error: errorOf(result),
+  }))
+  requireAllApplied('created', outcomes)
 }
 
 /**
@@ -42,10 +48,34 @@ export async function deleteAcls(
 ): Promise<void> {
   const body = { filters: [...filters] }
   const result = await client.send(DeleteAclsRequest, DeleteAclsResponse, ACLS_VERSION, body)
-  for (const { errorCode, errorMessage } of result.filterResults) {
-    requireNone(errorCode, errorMessage)
-  }
+  const outcomes = result.filterResults.flatMap((filter, i) => {
+    const error = errorOf(filter)
+    if (error !== undefined) return [{ name: describeFilter(filters[i]!), error }]
+    return filter.matchingAcls.map((acl) => ({ name: describeAcl(acl), error: errorOf(acl) }))
+  })
+  requireAllApplied('deleted', outcomes)
 }
+
+const errorOf = ({
+  errorCode,
+  errorMessage,
+}: {
+  errorCode: number
+  errorMessage: string | null
+}): KafkaError | undefined =>
+  errorCode === ErrorCode.NONE
+    ? undefined
+    : new KafkaError(errorCode as ErrorCode, errorMessage || undefined)
+
+const describeAcl = (acl: Pick<NewAcl, 'operation' | 'resourceName' | 'principal'>): string =>
+  `${aclName('operation', acl.operation)} on ${acl.resourceName} for ${acl.principal}`
+
+const describeFilter = ({ operation, resourceNameFilter, principalFilter }: AclFilter): string =>
+  describeAcl({
+    operation,
+    resourceName: resourceNameFilter ?? 'any resource',
+    principal: principalFilter ?? 'any principal',
+  })
 
 /** @throws KafkaError */
 export async function findAcls(

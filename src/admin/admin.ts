@@ -29,6 +29,7 @@ import {
   WriteTxnMarkersResponse,
 } from '../protocol/schema/write-txn-markers.js'
 import { groupByTopic } from '../protocol/topic-partition.js'
+import { applyConcurrently, type Outcome, requireAllApplied } from './changes.js'
 import { alterConfigs } from './configs.js'
 import { requireEmpty } from './groups.js'
 import { removeMembers } from './remove-members.js'
@@ -121,12 +122,12 @@ export class Admin {
   }
 
   /** @param count the new total number of partitions */
-  async createPartitions(name: string, count: number): Promise<void> {
+  async createPartitions(name: string, count: number, validateOnly = false): Promise<void> {
     const { results } = await this.#client.send(
       CreatePartitionsRequest,
       CreatePartitionsResponse,
       CREATE_PARTITIONS_VERSION,
-      { topics: [{ name, count, assignments: null }], timeoutMs: TIMEOUT_MS, validateOnly: false },
+      { topics: [{ name, count, assignments: null }], timeoutMs: TIMEOUT_MS, validateOnly },
     )
     for (const { errorCode, errorMessage } of results) {
       require(errorCode, `topic ${name}`, errorMessage)
@@ -149,8 +150,14 @@ export class Admin {
   }
 
   /** Deletes all records up to the high watermark. */
-  async purge(name: string, partitions: readonly number[]): Promise<void> {
-    await Promise.all(partitions.map((each) => this.deleteRecords(name, each, HIGH_WATERMARK)))
+  purge(name: string, partitions: readonly number[]): Promise<void> {
+    return applyConcurrently(
+      'emptied',
+      partitions.map((each) => ({
+        name: `${name}-${each}`,
+        apply: () => this.deleteRecords(name, each, HIGH_WATERMARK),
+      })),
+    )
   }
 
   /** Deletes the records before an offset. @returns the new low watermark */
@@ -194,9 +201,11 @@ export class Admin {
     if (commits.length === 0) return
     await this.#findCoordinator(GROUP, groupId)
     await this.brokers().waitForGroupsLoaded()
-    await commitOffsets(this.brokers(), { groupId }, commits, (errorCode, partition) =>
-      require(errorCode, `offset of group ${groupId} for ${partition}`),
-    )
+    const outcomes: Outcome[] = []
+    await commitOffsets(this.brokers(), { groupId }, commits, (errorCode, name) => {
+      outcomes.push({ name, error: errorOf(errorCode, `offset of group ${groupId} for ${name}`) })
+    })
+    requireAllApplied('committed', outcomes)
   }
 
   /** Sets a group's committed offsets, or a share group's start offsets. @throws KafkaError */
@@ -224,12 +233,14 @@ export class Admin {
         })),
       })
     require(response.errorCode, `share group ${groupId}`, response.errorMessage)
-    for (const { topicName, partitions } of response.responses) {
-      for (const { partitionIndex, errorCode, errorMessage } of partitions) {
-        const subject = `offset of share group ${groupId} for ${topicName}-${partitionIndex}`
-        require(errorCode, subject, errorMessage)
-      }
-    }
+    const outcomes = response.responses.flatMap(({ topicName, partitions }) =>
+      partitions.map(({ partitionIndex, errorCode, errorMessage }) => {
+        const name = `${topicName}-${partitionIndex}`
+        const subject = `offset of share group ${groupId} for ${name}`
+        return { name, error: errorOf(errorCode, subject, errorMessage) }
+      }),
+    )
+    requireAllApplied('changed', outcomes)
   }
 
   /** Removes all members from a group. Each finds out with its next request. */
@@ -320,9 +331,18 @@ export class Admin {
 }
 
 /** @param reason defaults to the name of the error */
+function errorOf(
+  errorCode: number,
+  subject: string,
+  reason: string | null = null,
+): KafkaError | undefined {
+  if (errorCode === ErrorCode.NONE) return undefined
+  return new KafkaError(errorCode as ErrorCode, `${subject}: ${reason || errorName(errorCode)}`)
+}
+
 function require(errorCode: number, subject: string, reason: string | null = null): void {
-  if (errorCode === ErrorCode.NONE) return
-  throw new KafkaError(errorCode as ErrorCode, `${subject}: ${reason || errorName(errorCode)}`)
+  const error = errorOf(errorCode, subject, reason)
+  if (error !== undefined) throw error
 }
 
 /** Splits topics into requests that stay within the controller's limit on metadata records. */

@@ -1,6 +1,7 @@
 import type { ClusterClient } from '../client/cluster-client.js'
 import { type Clock, pause } from '../env/time/clock.js'
 import { ErrorCode, KafkaError } from '../protocol/errors.js'
+import { withFailureNote } from './changes.js'
 import { type Assignment, listReassignments, reassign } from './reassignments.js'
 
 /** Limits concurrent reassignments, to leave bandwidth for client traffic. */
@@ -63,10 +64,14 @@ export async function drainBrokers(
     const all = moved + changes.length
     for (let at = 0; at < changes.length; at += MAX_CONCURRENT_MOVES) {
       const some = changes.slice(at, at + MAX_CONCURRENT_MOVES)
-      await reassign(brokers, some)
-      await waitForReassignments(brokers, clock, some, (completed, offline) =>
-        onProgress(moved + completed, all, offline),
-      )
+      const move = async (): Promise<void> => {
+        await reassign(brokers, some)
+        await waitForReassignments(brokers, clock, some, (completed, offline) =>
+          onProgress(moved + completed, all, offline),
+        )
+      }
+      const note = `at least ${moved} of ${all} partitions were moved, and reassignments that have started continue`
+      await withFailureNote(note, move)
       moved += some.length
     }
   }

@@ -1,6 +1,5 @@
 import { type ClusterClient, UnreachableError } from '../client/cluster-client.js'
 import type { RequestClient } from '../client/node-client.js'
-import { retriable } from '../client/retry.js'
 import { ConfigResourceType } from '../metadata/config/resource.js'
 import { ErrorCode, KafkaError, requireNone } from '../protocol/errors.js'
 import {
@@ -12,15 +11,12 @@ import {
   UnregisterBrokerResponse,
 } from '../protocol/schema/unregister-broker.js'
 import { NO_DIRECTORY_ID } from '../raft/voter-set.js'
+import { withFailureNote } from './changes.js'
 import { describeConfigs } from './configs.js'
 import { describeQuorum } from './quorum.js'
 
 const ONLY_VERSION = 0
 const AUTO_JOIN = 'controller.quorum.auto.join.enable'
-/**
- * A new quorum leader returns REQUEST_TIMED_OUT immediately until earlier records are committed.
- */
-const isQuorumChanging = retriable(ErrorCode.REQUEST_TIMED_OUT)
 
 /**
  * A node's quorum membership after its removal.
@@ -44,14 +40,23 @@ export async function removeBroker(brokers: ClusterClient, nodeId: number): Prom
     throw new KafkaError(ErrorCode.INVALID_REQUEST, message)
   }
   const isRejoining = await isAutoJoining(brokers, nodeId)
-  const isRemoved = await brokers.withRetries(() => removeVoter(client, nodeId), isQuorumChanging)
-  const { errorCode, errorMessage } = await client.send(
-    UnregisterBrokerRequest,
-    UnregisterBrokerResponse,
-    ONLY_VERSION,
-    { brokerId: nodeId },
-  )
-  requireNone(errorCode, errorMessage)
+  // A new quorum leader returns REQUEST_TIMED_OUT immediately until earlier records are committed.
+  const isRemoved = await brokers.withRetries(() => removeVoter(client, nodeId))
+  const unregister = async (): Promise<void> => {
+    const { errorCode, errorMessage } = await client.send(
+      UnregisterBrokerRequest,
+      UnregisterBrokerResponse,
+      ONLY_VERSION,
+      { brokerId: nodeId },
+    )
+    requireNone(errorCode, errorMessage)
+  }
+  if (!isRemoved) await unregister()
+  else
+    await withFailureNote(
+      `node ${nodeId} is not a voter now, but its broker was not unregistered`,
+      unregister,
+    )
   if (!isRemoved) return 'configured'
   return isRejoining ? 'rejoining' : 'gone'
 }

@@ -9,7 +9,7 @@ export interface RouteOptions {
   readonly channel?: 'fetch' | 'heartbeat' | 'join'
   /** Replaces the request timeout, in ms. */
   readonly timeoutMs?: number
-  /** Selects the errors of a response after which the request is repeated (default: those of a failover). */
+  /** Selects the errors of a response after which the request is repeated (default: `isRetriable`). */
   readonly isRetriable?: ErrorTest
   /** Called after each attempt that has failed, but may have taken effect. */
   readonly onFailedAttempt?: () => void

@@ -17,7 +17,7 @@ import { noLeaderError, requireKnown, requireTopicId, type TopicMetadata } from 
 import type { NodeClient, RequestClient } from './node-client.js'
 import { NodeClients } from './node-clients.js'
 import { errorCodesIn, namedError } from './response-errors.js'
-import { type ErrorTest, RETRY_TIMEOUT_MS, retriable, retry } from './retry.js'
+import { type ErrorTest, isRetriable, RETRY_TIMEOUT_MS, retry } from './retry.js'
 import { SocketTransport, type SocketTransportOptions } from './socket-transport.js'
 
 const METADATA_VERSION = 12
@@ -28,7 +28,6 @@ const KEY_TYPES = { group: 0, transaction: 1 } satisfies Record<CoordinatorKind,
 const REQUEST_TIMEOUT_MS = 30_000
 const SETUP_TIMEOUT_MS = 5000
 const RETRY_BACKOFF_MS = 50
-const isRetriable = retriable()
 
 type BrokerAddress = MetadataResponse['brokers'][number]
 

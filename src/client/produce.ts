@@ -2,18 +2,21 @@ import { ErrorCode } from '../protocol/errors.js'
 import { ProduceRequest, ProduceResponse } from '../protocol/schema/produce.js'
 import type { RouteOptions } from './brokers.js'
 import type { RequestClient } from './node-client.js'
-import { isRetriablePartitionError, retriable } from './retry.js'
+import { hasCode, isRetriable, isRetriablePartitionError } from './retry.js'
 
 /** `acks=all` on the wire. */
 export const ALL = -1
 /** The last version that identifies topics by name. */
 export const PRODUCE_VERSION = 12
 
-const isDamagedInTransit = retriable(ErrorCode.CORRUPT_MESSAGE)
-
 /** The route for batches with sequence numbers, which a broker appends at most once. */
-export const IDEMPOTENT_ROUTE: RouteOptions = {
-  isRetriable: (error) => isRetriablePartitionError(error) || isDamagedInTransit(error),
+export const IDEMPOTENT_ROUTE: RouteOptions = { isRetriable: isRetriablePartitionError }
+
+/** The route for other batches. It does not repeat one that the leader has probably appended. */
+export const PLAIN_ROUTE: RouteOptions = {
+  isRetriable: (error) =>
+    isRetriable(error) &&
+    !hasCode(error, ErrorCode.REQUEST_TIMED_OUT, ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND),
 }
 
 export interface ProduceOptions {

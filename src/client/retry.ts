@@ -1,47 +1,26 @@
 import { type Clock, pause } from '../env/time/clock.js'
-import { ErrorCode, KafkaError } from '../protocol/errors.js'
-
-/** Errors caused by a leader or coordinator that is moving, down or loading. */
-const RETRIABLE_ERRORS: readonly ErrorCode[] = [
-  ErrorCode.BROKER_NOT_AVAILABLE,
-  ErrorCode.LEADER_NOT_AVAILABLE,
-  ErrorCode.NOT_LEADER_OR_FOLLOWER,
-  ErrorCode.FENCED_LEADER_EPOCH,
-  ErrorCode.UNKNOWN_LEADER_EPOCH,
-  // A new leader has not established its high watermark yet.
-  ErrorCode.OFFSET_NOT_AVAILABLE,
-  ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
-  ErrorCode.COORDINATOR_NOT_AVAILABLE,
-  ErrorCode.NOT_COORDINATOR,
-]
+import { ErrorCode, isRetriableCode, KafkaError } from '../protocol/errors.js'
 
 /** Time in ms allowed for a failover, or for a new topic to elect its leaders. */
 export const RETRY_TIMEOUT_MS = 15_000
 
 export type ErrorTest = (error: unknown) => boolean
 
-/** Creates a predicate that matches the standard retriable errors and the additional ones. */
-export const retriable =
-  (...additional: readonly ErrorCode[]): ErrorTest =>
-  (error) =>
-    error instanceof KafkaError && [...RETRIABLE_ERRORS, ...additional].includes(error.code)
+export const hasCode = (error: unknown, ...codes: readonly ErrorCode[]): boolean =>
+  error instanceof KafkaError && codes.includes(error.code)
 
-/** Also matches while the previous transaction is still being committed or aborted. */
-export const isRetriableTransactionError = retriable(ErrorCode.CONCURRENT_TRANSACTIONS)
+/**
+ * Matches every retriable error, and that of an unreachable broker. It is for a partition that is known to
+ * exist, whose leader may learn of it later than other brokers.
+ */
+export const isRetriablePartitionError: ErrorTest = (error) =>
+  error instanceof KafkaError &&
+  (isRetriableCode(error.code) || error.code === ErrorCode.BROKER_NOT_AVAILABLE)
 
-/** Matches the errors of a partition after which the Java clients repeat a read or an idempotent write. */
-export const isRetriablePartitionError = retriable(
-  // The leader may learn of a new partition later than other brokers.
-  ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-  ErrorCode.UNKNOWN_TOPIC_ID,
-  ErrorCode.INCONSISTENT_TOPIC_ID,
-  ErrorCode.KAFKA_STORAGE_ERROR,
-  ErrorCode.REPLICA_NOT_AVAILABLE,
-  ErrorCode.REQUEST_TIMED_OUT,
-  ErrorCode.NETWORK_EXCEPTION,
-  ErrorCode.NOT_ENOUGH_REPLICAS,
-  ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
-)
+/** Like {@link isRetriablePartitionError}, but an unknown topic is an answer. */
+export const isRetriable: ErrorTest = (error) =>
+  isRetriablePartitionError(error) &&
+  !hasCode(error, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, ErrorCode.UNKNOWN_TOPIC_ID)
 
 export interface RetryPolicy {
   /** The pacing clock. */

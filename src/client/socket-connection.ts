@@ -5,7 +5,7 @@ import {
   type NetworkSocket,
   type SocketListener,
 } from '../env/net/network.js'
-import type { Clock } from '../env/time/clock.js'
+import type { Clock, Timer } from '../env/time/clock.js'
 import { FrameReader } from '../network/frame-reader.js'
 import { servedVersions } from '../network/versions.js'
 import { apiName } from '../protocol/api-keys.js'
@@ -24,6 +24,9 @@ const MAX_RESERVED_BYTES = 64 * 1024 * 1024
 const MAX_CORRELATION_ID = 0x7fffffff
 /** Version 5 adds nothing that this client uses, and would cost a second request before Kafka 4.4. */
 const API_VERSIONS_VERSION = 4
+/** A timer that is this late, in ms, shows that the process was not running. */
+const MIN_PAUSE_MS = 100
+const PAUSE_GRACE_MS = 1000
 const SOFTWARE = { clientSoftwareName: 'samsa', clientSoftwareVersion: 'unknown' }
 
 export interface ReconnectHooks {
@@ -93,7 +96,7 @@ export class SocketConnection implements SocketListener {
     return new Promise((resolve, reject) => {
       let isSent = false
       let isTimedOut = false
-      const timer = this.#options.clock.after(timeoutMs, () => {
+      const timer = afterTimeout(this.#options.clock, timeoutMs, () => {
         isTimedOut = true
         const error = this.#timeoutError(request.name, timeoutMs)
         reject(error)
@@ -174,7 +177,7 @@ export class SocketConnection implements SocketListener {
   async #open(): Promise<ReadonlyMap<number, Versions>> {
     const { network, clock, security, address, delayMs = 0, setupTimeoutMs } = this.#options
     if (delayMs > 0) await this.#pause(delayMs)
-    const timer = clock.after(setupTimeoutMs, () =>
+    const timer = afterTimeout(clock, setupTimeoutMs, () =>
       this.close(this.#timeoutError('connection setup', setupTimeoutMs)),
     )
     const { signal } = this.#closed
@@ -268,6 +271,20 @@ export class SocketConnection implements SocketListener {
       this.#socket!.write(frame)
     })
   }
+}
+
+/**
+ * Starts the timer of a timeout. If it fires late, as after Ctrl-Z or a breakpoint, the node gets a grace
+ * period: Node runs overdue timers before it reads the responses that arrived during the pause.
+ */
+function afterTimeout(clock: Clock, timeoutMs: number, onTimeout: () => void): Timer {
+  const dueMs = clock.monotonicMs() + timeoutMs
+  let timer = clock.after(timeoutMs, () => {
+    const lateMs = clock.monotonicMs() - dueMs
+    if (lateMs < MIN_PAUSE_MS) onTimeout()
+    else timer = clock.after(Math.min(timeoutMs, PAUSE_GRACE_MS), onTimeout)
+  })
+  return { cancel: () => timer.cancel() }
 }
 
 export function sizePrefix(frame: Buffer): Buffer {

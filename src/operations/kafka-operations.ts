@@ -1,4 +1,5 @@
 import { Admin } from '../admin/admin.js'
+import { applyInOrder, type Change, withFailureNote } from '../admin/changes.js'
 import { configTexts } from '../admin/config-texts.js'
 import { byName, ConfigSource, visibleTopicConfigs } from '../admin/configs.js'
 import { requireEmpty } from '../admin/groups.js'
@@ -9,13 +10,9 @@ import type { GroupDescription } from '../admin/views.js'
 import { isInternalTopic } from '../broker/internal-topic.js'
 import { type ClusterClient, unknownPartitionError } from '../client/cluster-client.js'
 import { partitionsOf, requireKnown } from '../client/metadata.js'
-import {
-  isRetriablePartitionError,
-  isRetriableTransactionError,
-  retriable,
-} from '../client/retry.js'
+import { isRetriablePartitionError } from '../client/retry.js'
 import type { Clock } from '../env/time/clock.js'
-import { ConfigResourceType } from '../metadata/config/resource.js'
+import type { ConfigResourceType } from '../metadata/config/resource.js'
 import { describeGroup, groupIds } from '../observe/inspect/groups.js'
 import { InspectedGroup } from '../observe/inspect/inspected-group.js'
 import { shareProgress } from '../observe/inspect/share-groups.js'
@@ -34,8 +31,6 @@ import type { Operations, TopicToCreate } from './operations.js'
 
 /** Maximum time to wait for a topic to be auto-created. */
 const CREATION_TIMEOUT_MS = 3000
-/** A broker may learn of a new topic slightly later than the controller. */
-const BEING_CREATED = retriable(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
 const DONE = { done: true }
 
 /**
@@ -79,7 +74,24 @@ export class KafkaOperations implements Operations {
   async createTopic({ name, partitions, replicationFactor, configs }: TopicToCreate) {
     const topic = { name, partitions, replicationFactor, configs: configTexts(configs) }
     await this.#admin.createTopics([topic])
-    return this.brokers.withRetries(() => this.topic(name), isRetriablePartitionError)
+    return withFailureNote(`topic ${name} was created`, () =>
+      this.brokers.withRetries(() => this.topic(name), isRetriablePartitionError),
+    )
+  }
+
+  /** Checks that {@link createTopic} would succeed. */
+  async validateTopic({
+    name,
+    partitions,
+    replicationFactor,
+    configs,
+  }: TopicToCreate): Promise<void> {
+    await this.#admin.validateTopic({
+      name,
+      partitions,
+      replicationFactor,
+      configs: configTexts(configs),
+    })
   }
 
   /** @param partitions the new partition count, which cannot be lower than the current one */
@@ -90,16 +102,27 @@ export class KafkaOperations implements Operations {
     remove: readonly string[],
   ) {
     const before = await this.topic(name)
-    if (partitions !== undefined && partitions !== before.partitions.length) {
-      await this.#admin.createPartitions(name, partitions)
+    const changes: Change[] = []
+    if (set.size + remove.length > 0) {
+      const apply = () => this.#admin.setTopicConfigs(name, set, remove)
+      changes.push({ name: 'the configs', apply })
     }
-    await this.#admin.changeConfigs(ConfigResourceType.TOPIC, name, set, remove)
-    return this.brokers.withRetries(async () => {
+    // New partitions cannot be removed, so they come last.
+    if (partitions !== undefined && partitions !== before.partitions.length) {
+      if (changes.length > 0) await this.#admin.createPartitions(name, partitions, true)
+      const apply = () => this.#admin.createPartitions(name, partitions)
+      changes.push({ name: 'the partition count', apply })
+    }
+    await applyInOrder('changed', changes)
+    const describe = async () => {
       const topic = await this.topic(name)
       const isKnown = topic.partitions.length >= (partitions ?? 0)
       if (!isKnown) throw new KafkaError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
       return topic
-    }, BEING_CREATED)
+    }
+    return withFailureNote(`topic ${name} was altered`, () =>
+      this.brokers.withRetries(describe, isRetriablePartitionError),
+    )
   }
 
   async deleteTopic(name: string) {
@@ -109,8 +132,10 @@ export class KafkaOperations implements Operations {
   }
 
   async purgeTopic(name: string) {
+    const partitions = await partitionsOf(this.brokers, name)
+    await withFailureNote('nothing was deleted', () => this.brokers.topicWithLeaders(name))
     try {
-      await this.#admin.purge(name, await partitionsOf(this.brokers, name))
+      await this.#admin.purge(name, partitions)
       return DONE
     } catch (error) {
       if (error instanceof KafkaError && error.code === ErrorCode.POLICY_VIOLATION) {
@@ -136,7 +161,7 @@ export class KafkaOperations implements Operations {
         }
         return this.brokers.withFailover(request)
       },
-      BEING_CREATED,
+      isRetriablePartitionError,
       timeoutMs,
     )
   }
@@ -216,7 +241,7 @@ export class KafkaOperations implements Operations {
       if (!partitions.get(topic)!.includes(partition)) throw unknownPartitionError(topic, partition)
     }
     await this.#admin.resetOffsets(group, commits)
-    return this.offsets(groupId)
+    return withFailureNote('the offsets were committed', () => this.offsets(groupId))
   }
 
   async transactions() {
@@ -224,10 +249,7 @@ export class KafkaOperations implements Operations {
   }
 
   fenceProducer(transactionalId: string) {
-    return this.brokers.withRetries(
-      () => this.#admin.initProducerId(transactionalId),
-      isRetriableTransactionError,
-    )
+    return this.brokers.withRetries(() => this.#admin.initProducerId(transactionalId))
   }
 
   /** Runs a query that needs every broker. Retries until a dead broker has left the metadata. */

@@ -1,6 +1,6 @@
 import { Admin } from '../admin/admin.js'
 import type { Brokers } from '../client/brokers.js'
-import { type ErrorTest, retriable, retry } from '../client/retry.js'
+import { type ErrorTest, hasCode, isRetriable, retry } from '../client/retry.js'
 import type { Logger } from '../env/logger.js'
 import { NetworkError } from '../env/net/network.js'
 import { type Clock, type Clocks, pause } from '../env/time/clock.js'
@@ -64,21 +64,13 @@ const MAX_DECISION_MS = 60_000
 /** Keeps a batch below `max.message.bytes`. */
 const MAX_BATCH_RECORDS = 500
 
-const has = (codes: readonly ErrorCode[], error: unknown): boolean =>
-  error instanceof KafkaError && codes.includes(error.code)
-
-const isPassingError = retriable(
-  ErrorCode.REQUEST_TIMED_OUT,
-  ErrorCode.NOT_ENOUGH_REPLICAS,
-  ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
-)
-const isPassing: ErrorTest = (error) => error instanceof NetworkError || isPassingError(error)
+const isPassing: ErrorTest = (error) => error instanceof NetworkError || isRetriable(error)
 /**
  * For attempts that first check that the topic exists, since its leader may learn of a new topic
  * later.
  */
 const isPassingOrNew: ErrorTest = (error) =>
-  isPassing(error) || has([ErrorCode.UNKNOWN_TOPIC_OR_PARTITION], error)
+  isPassing(error) || hasCode(error, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
 
 /** The view of the log that a write decision is based on. */
 export interface LogView {
@@ -196,7 +188,7 @@ export class SchemasLog {
       await yieldIfLarge(batch.length)
       if (await this.#contains(topicId, offset, records)) return true
     } catch (error) {
-      if (!has([...CONFLICT_ERRORS, ...TOPIC_REPLACED_ERRORS], error)) throw error
+      if (!hasCode(error, ...CONFLICT_ERRORS, ...TOPIC_REPLACED_ERRORS)) throw error
     }
     this.#isSequenceUnknown = this.#sequence === sequence
     return false
@@ -242,7 +234,7 @@ export class SchemasLog {
       const topic = { name: SCHEMAS_TOPIC, partitions: 1, replicationFactor, configs }
       await this.#admin.createTopics([topic])
     } catch (error) {
-      if (!has([ErrorCode.TOPIC_ALREADY_EXISTS], error)) throw error
+      if (!hasCode(error, ErrorCode.TOPIC_ALREADY_EXISTS)) throw error
     }
     return this.#withRetries(async () => {
       const found = await this.#partition.find()
@@ -289,7 +281,7 @@ export class SchemasLog {
         // Yield before the next fetch, and back off if this one returned nothing.
         await (this.#position > from ? yieldToEventLoop() : pause(this.#clock, BACKOFF_MS))
       } catch (error) {
-        if (!has(TOPIC_REPLACED_ERRORS, error)) throw error
+        if (!hasCode(error, ...TOPIC_REPLACED_ERRORS)) throw error
         this.#reset()
         await this.#open()
         // The leader may learn of a new topic slightly later.

@@ -1,4 +1,4 @@
-import { retriable, retry } from '../../client/retry.js'
+import { isRetriablePartitionError, retry } from '../../client/retry.js'
 import { type ControllerChannel, OWN_REQUEST } from '../../controller/channel.js'
 import type { Logger } from '../../env/logger.js'
 import type { Clocks } from '../../env/time/clock.js'
@@ -36,14 +36,6 @@ const PRODUCE_VERSION = 12
 const ALL_REPLICAS = -1
 const TIMEOUT_MS = 30_000
 const BACKOFF_MS = 200
-const isTransient = retriable(
-  ErrorCode.KAFKA_STORAGE_ERROR,
-  ErrorCode.NETWORK_EXCEPTION,
-  ErrorCode.NOT_ENOUGH_REPLICAS,
-  ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
-  ErrorCode.REQUEST_TIMED_OUT,
-  ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-)
 
 /**
  * Writes to the dead-letter topics of share groups (KIP-1191, Kafka's `ShareGroupDLQManager`). A failed record is
@@ -91,7 +83,7 @@ export class DeadLetterQueue {
   #withRetries<T>(attempt: () => Promise<T>): Promise<T> {
     const clock = this.options.clocks.pacing
     const policy = { clock, timeoutMs: TIMEOUT_MS, backoffMs: BACKOFF_MS }
-    return retry(attempt, (error) => !this.#isClosed && isTransient(error), policy)
+    return retry(attempt, (error) => !this.#isClosed && isRetriablePartitionError(error), policy)
   }
 
   /** Checks that the topic may be used, since its writes bypass the ACLs of the group's members. */

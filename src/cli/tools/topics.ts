@@ -1,6 +1,6 @@
 import type { ClusterClient } from '../../client/cluster-client.js'
 import type { TopicMetadata } from '../../client/metadata.js'
-import { retriable } from '../../client/retry.js'
+import { isRetriablePartitionError } from '../../client/retry.js'
 import { ErrorCode, KafkaError, requireNone } from '../../protocol/errors.js'
 import {
   CreatePartitionsRequest,
@@ -184,9 +184,10 @@ async function waitForPartitions(brokers: ClusterClient, names: readonly string[
       if (partitions.length < count) throw new KafkaError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
     }
   }
-  const isPending = retriable(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
   // The change has succeeded, even if the user may not describe the topic.
-  await brokers.withRetries(check, isPending, PROPAGATION_TIMEOUT_MS).catch(() => {})
+  await brokers
+    .withRetries(check, isRetriablePartitionError, PROPAGATION_TIMEOUT_MS)
+    .catch(() => {})
 }
 
 function topicSize(options: ToolOptions): { numPartitions: number; replicationFactor: number } {

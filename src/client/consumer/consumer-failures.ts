@@ -1,18 +1,15 @@
 import { NetworkError } from '../../env/net/network.js'
 import type { Clock } from '../../env/time/clock.js'
 import { ErrorCode } from '../../protocol/errors.js'
-import { isRetriablePartitionError, RETRY_TIMEOUT_MS, retriable } from '../retry.js'
+import { hasCode, isRetriablePartitionError, RETRY_TIMEOUT_MS } from '../retry.js'
 
 const MAX_WARNINGS = 100
-const isRetriableForConsumer = retriable(
-  ErrorCode.UNSTABLE_OFFSET_COMMIT,
-  ErrorCode.THROTTLING_QUOTA_EXCEEDED,
-  // The offset has been looked up again, and is in range.
-  ErrorCode.OFFSET_OUT_OF_RANGE,
-)
 
 export const isTemporary = (error: unknown): boolean =>
-  error instanceof NetworkError || isRetriablePartitionError(error) || isRetriableForConsumer(error)
+  error instanceof NetworkError ||
+  isRetriablePartitionError(error) ||
+  // The offset has been looked up again, and is in range.
+  hasCode(error, ErrorCode.OFFSET_OUT_OF_RANGE)
 
 export interface FailureSettings {
   /** Whether a temporary error is only a warning, even if it outlasts the retry timeout. */

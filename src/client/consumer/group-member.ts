@@ -16,14 +16,13 @@ import { ClassicMembership, type MembershipSettings } from '../classic-membershi
 import type { ClusterClient } from '../cluster-client.js'
 import { fetchOffsets, type PartitionOffset } from '../group-offsets.js'
 import { partitionsIn, requireKnown } from '../metadata.js'
-import { retriable } from '../retry.js'
+import { isRetriable } from '../retry.js'
 import { type ConsumerFailures, isTemporary } from './consumer-failures.js'
 import type { PartitionPosition } from './partition-position.js'
 import type { Subscription } from './subscription.js'
 
 /** The time in ms by which a JoinGroup request may outlast the rebalance timeout, as in Java. */
 const JOIN_MARGIN_MS = 5000
-const isRetriable = retriable(ErrorCode.REQUEST_TIMED_OUT)
 const REJOIN_ERRORS: readonly ErrorCode[] = [
   ErrorCode.REBALANCE_IN_PROGRESS,
   ErrorCode.ILLEGAL_GENERATION,
@@ -71,7 +70,7 @@ export class GroupMember {
   ) {
     const { sessionTimeoutMs, rebalanceTimeoutMs, heartbeatIntervalMs, commitIntervalMs } = settings
     const via = (options: RouteOptions): Coordinators => ({
-      coordinator: (kind, key) => brokers.coordinator(kind, key, { ...options, isRetriable }),
+      coordinator: (kind, key) => brokers.coordinator(kind, key, options),
     })
     this.#coordinators = via({ channel: 'heartbeat', timeoutMs: sessionTimeoutMs })
     const blocking = via({ channel: 'join', timeoutMs: rebalanceTimeoutMs + JOIN_MARGIN_MS })
@@ -231,8 +230,9 @@ export class GroupMember {
   #partitionsOf(topics: readonly string[]): Promise<TopicPartition[]> {
     return this.brokers.withRetries(async () => {
       const found = await this.brokers.topics(topics)
-      for (const each of found)
-        if (each.errorCode === ErrorCode.LEADER_NOT_AVAILABLE) requireKnown(each)
+      for (const each of found) {
+        if (isRetriable(new KafkaError(each.errorCode as ErrorCode))) requireKnown(each)
+      }
       return partitionsIn(found)
     })
   }

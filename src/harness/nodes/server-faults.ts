@@ -1,6 +1,6 @@
 import { Admin, type ProducerIdentity } from '../../admin/admin.js'
 import type { TopicIdPartition } from '../../broker/share/share-partitions.js'
-import { isRetriableTransactionError, retry } from '../../client/retry.js'
+import { isRetriable, retry } from '../../client/retry.js'
 import type { Logger } from '../../env/logger.js'
 import type { Clock } from '../../env/time/clock.js'
 import type { MetadataImage } from '../../metadata/image.js'
@@ -86,7 +86,7 @@ export class ServerFaults implements FaultyBrokers {
 
   fenceProducer(transactionalId: string): Promise<ProducerIdentity> {
     const admin = new Admin(() => this.instrumented.usable)
-    return retry(() => admin.initProducerId(transactionalId), isRetriableTransactionError, {
+    return retry(() => admin.initProducerId(transactionalId), isRetriable, {
       clock: this.clock,
       timeoutMs: FENCING_TIMEOUT_MS,
       backoffMs: FENCING_BACKOFF_MS,

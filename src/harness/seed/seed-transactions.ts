@@ -1,5 +1,5 @@
 import { Admin } from '../../admin/admin.js'
-import { isRetriableTransactionError, retry } from '../../client/retry.js'
+import { isRetriable, retry } from '../../client/retry.js'
 import type { LocalBrokers } from '../../observe/local-broker.js'
 import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.js'
 import { incrementSequence } from '../../protocol/records/batch.js'
@@ -110,11 +110,11 @@ export class TransactionWriter {
   #init(transactionalId: string): ReturnType<Admin['initProducerId']> {
     const { config, clocks } = this.running.services
     const timeoutMs = config.current.get('transaction.max.timeout.ms')
-    return retry(
-      () => this.#admin.initProducerId(transactionalId, timeoutMs),
-      isRetriableTransactionError,
-      { clock: clocks.pacing, timeoutMs: RETRY_TIMEOUT_MS, backoffMs: RETRY_BACKOFF_MS },
-    )
+    return retry(() => this.#admin.initProducerId(transactionalId, timeoutMs), isRetriable, {
+      clock: clocks.pacing,
+      timeoutMs: RETRY_TIMEOUT_MS,
+      backoffMs: RETRY_BACKOFF_MS,
+    })
   }
 }
 

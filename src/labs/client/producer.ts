@@ -6,7 +6,6 @@ import {
   produceRequest,
   sendBatches,
 } from '../../client/produce.js'
-import { isRetriableTransactionError } from '../../client/retry.js'
 import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.js'
 import { buildBatch, type CompressionType } from '../../protocol/records/index.js'
 import { ProduceRequest } from '../../protocol/schema/produce.js'
@@ -146,7 +145,7 @@ export class Producer {
         throw new KafkaError(CONCURRENT_TRANSACTIONS)
       }
       return partitionResponses
-    }, isRetriableTransactionError)
+    })
     return responses.map(({ index, errorCode, baseOffset }) => ({
       partition: index,
       records: batches.find(({ partition }) => partition === index)!.records.length,

@@ -1,6 +1,5 @@
 import { Admin } from '../../admin/admin.js'
 import type { ClusterClient } from '../../client/cluster-client.js'
-import { isRetriableTransactionError } from '../../client/retry.js'
 import { requireNone } from '../../protocol/errors.js'
 import { EndTxnRequest, EndTxnResponse } from '../../protocol/schema/end-txn.js'
 import {
@@ -32,10 +31,7 @@ export class TransactionalProducer {
     timeoutMs?: number,
   ): Promise<TransactionalProducer> {
     const admin = new Admin(() => brokers)
-    const identity = await brokers.withRetries(
-      () => admin.initProducerId(id, timeoutMs),
-      isRetriableTransactionError,
-    )
+    const identity = await brokers.withRetries(() => admin.initProducerId(id, timeoutMs))
     return new TransactionalProducer(brokers, id, identity)
   }
 
@@ -60,7 +56,7 @@ export class TransactionalProducer {
           topics: [{ name: topic, partitions: [committed] }],
         })
       requireNone(topics[0]!.partitions[0]!.errorCode)
-    }, isRetriableTransactionError)
+    })
   }
 
   async commit(): Promise<void> {

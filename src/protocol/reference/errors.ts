@@ -1,4 +1,4 @@
-import type { ErrorName } from '../errors.js'
+import { ErrorCode, type ErrorName, isRetriableCode } from '../errors.js'
 import { cluster } from './errors/cluster.js'
 import { groups } from './errors/groups.js'
 import { records } from './errors/records.js'
@@ -6,10 +6,9 @@ import { requests } from './errors/requests.js'
 import { security } from './errors/security.js'
 import { topics } from './errors/topics.js'
 import { transactions } from './errors/transactions.js'
-import type { ErrorReference } from './types.js'
+import type { ErrorReference, ErrorText } from './types.js'
 
-/** Descriptions of every protocol error code. */
-export const errorReferences: { readonly [name in ErrorName]: ErrorReference } = {
+const texts: { readonly [name in ErrorName]: ErrorText } = {
   ...requests,
   ...records,
   ...topics,
@@ -18,3 +17,10 @@ export const errorReferences: { readonly [name in ErrorName]: ErrorReference } =
   ...security,
   ...cluster,
 }
+
+/** Descriptions of every protocol error code. */
+export const errorReferences = Object.fromEntries(
+  Object.entries(texts).map(([name, text]) => {
+    return [name, { ...text, retriable: isRetriableCode(ErrorCode[name as ErrorName]) }]
+  }),
+) as { readonly [name in ErrorName]: ErrorReference }

@@ -37,17 +37,20 @@ export interface ApiReference extends Omit<ApiTexts, 'request' | 'response'> {
   readonly response: MessageReference
 }
 
-export interface ErrorReference {
+export interface ErrorText {
   readonly meaning: string
   /** The typical cause; empty if there is none. */
   readonly cause: string
   /** How clients handle the error. */
   readonly reaction: string
+}
+
+export interface ErrorReference extends ErrorText {
   /** Whether Kafka clients retry automatically. */
   readonly retriable: boolean
 }
 
-export type ErrorTexts = { readonly [name in ErrorName]?: ErrorReference }
+export type ErrorTexts = { readonly [name in ErrorName]?: ErrorText }
 
 /** Descriptions of messages other than requests and responses, by name. */
 export interface MessageTexts {

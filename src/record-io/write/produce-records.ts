@@ -1,6 +1,6 @@
 import type { Brokers } from '../../client/brokers.js'
 import { partitionForKey } from '../../client/partitioner.js'
-import { IDEMPOTENT_ROUTE, sendBatches } from '../../client/produce.js'
+import { IDEMPOTENT_ROUTE, PLAIN_ROUTE, sendBatches } from '../../client/produce.js'
 import { WorkBudget } from '../../env/time/scheduler.js'
 import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.js'
 import {
@@ -205,7 +205,7 @@ export class TopicWriter {
     const { name: topic, transactionalId } = this.topic
     const records = batch.map(({ record }) => record)
     const bytes = encodeBatch(records, timestamp, identity)
-    const route = identity.producerId === undefined ? undefined : IDEMPOTENT_ROUTE
+    const route = identity.producerId === undefined ? PLAIN_ROUTE : IDEMPOTENT_ROUTE
     let isRetry = false
     const onFailedAttempt = (): void => {
       isRetry = true

@@ -5,6 +5,7 @@ import {
   scramUpsertion,
   scramUsers,
 } from '../../../admin/access.js'
+import { applyInOrder } from '../../../admin/changes.js'
 import { byName } from '../../../admin/configs.js'
 import { systemRandom } from '../../../env/random.js'
 import { isScram, ScramMechanism, scramOfType } from '../../../security/sasl/scram/mechanism.js'
@@ -35,11 +36,18 @@ export async function createUser(call: CommandContext): Promise<CommandOutput> {
   const { client } = (await call.kafka()).brokers
   const isNew = (await scramUsers(client, name)).length === 0
   // A request can change only one credential of a user.
-  for (const mechanism of mechanisms) {
-    const iterations = ScramMechanism[mechanism].minIterations
-    const upsertion = await scramUpsertion({ name, mechanism, password, iterations }, systemRandom)
-    await changeScramUsers(client, { deletions: [], upsertions: [upsertion] })
-  }
+  const changes = mechanisms.map((mechanism) => ({
+    name: `the password for ${mechanism}`,
+    apply: async () => {
+      const iterations = ScramMechanism[mechanism].minIterations
+      const upsertion = await scramUpsertion(
+        { name, mechanism, password, iterations },
+        systemRandom,
+      )
+      await changeScramUsers(client, { deletions: [], upsertions: [upsertion] })
+    },
+  }))
+  await applyInOrder('set', changes)
   const change = isNew ? 'created' : 'changed the password of'
   const sentence = `${change} user ${cell(name)} for ${mechanisms.join(' and ')}`
   return { json: { name, mechanisms }, lines: [sentence] }
@@ -50,9 +58,11 @@ export async function deleteUser(call: CommandContext): Promise<CommandOutput> {
   const { client } = (await call.kafka()).brokers
   const [user] = await scramUsers(client, name)
   if (user === undefined) throw new Error(`user ${name} has no SCRAM credentials`)
-  for (const { mechanism } of user.credentialInfos) {
-    await changeScramUsers(client, { deletions: [{ name, mechanism }], upsertions: [] })
-  }
+  const changes = user.credentialInfos.map(({ mechanism }) => ({
+    name: `the credential for ${scramOfType(mechanism)}`,
+    apply: () => changeScramUsers(client, { deletions: [{ name, mechanism }], upsertions: [] }),
+  }))
+  await applyInOrder('deleted', changes)
   return { json: userModel(user), lines: [`deleted the SCRAM credentials of user ${cell(name)}`] }
 }
 

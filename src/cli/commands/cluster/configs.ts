@@ -1,3 +1,4 @@
+import { withFailureNote } from '../../../admin/changes.js'
 import { byName, ConfigSource, configSourceName, describeConfigs } from '../../../admin/configs.js'
 import { ConfigResourceType } from '../../../metadata/config/resource.js'
 import type { KafkaOperations } from '../../../operations/kafka-operations.js'
@@ -68,7 +69,8 @@ async function changeOutput(
 ): Promise<CommandOutput> {
   const [kind, name] = call.args
   const terminalLines = [cell(`altered ${kind} ${name}: ${changes.join('; ')}`)]
-  return { ...(await configsOutput(call, false)), terminalLines }
+  const output = await withFailureNote('the configs were changed', () => configsOutput(call, false))
+  return { ...output, terminalLines }
 }
 
 /** @throws UsageError */

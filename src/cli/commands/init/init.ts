@@ -1,4 +1,5 @@
 import yaml from 'yaml'
+import { applyInOrder } from '../../../admin/changes.js'
 import { namedPathType, writeNewFile } from '../../../env/disk/host-files.js'
 import { silentLogger } from '../../../env/logger.js'
 import { systemClocks } from '../../../env/time/clock.js'
@@ -68,7 +69,11 @@ export async function init(call: CommandContext): Promise<CommandOutput> {
   const all = new Map([...files, [PROJECT_FILE, modeline + HEADER + body]])
   for (const path of all.keys()) requireAbsent(path)
   if (call.has('from')) await requireStartable(all)
-  for (const [path, text] of all) writeNewFile(path, text)
+  const writes = [...all].map(([name, text]) => ({
+    name,
+    apply: async () => writeNewFile(name, text),
+  }))
+  await applyInOrder('written', writes)
   const done = `wrote ${PROJECT_FILE} with ${summary}; run samsa up to use it`
   return { json: { files: [...all.keys()], notes }, lines: [...notes.map(escapeControls), done] }
 }

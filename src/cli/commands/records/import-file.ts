@@ -32,6 +32,7 @@ import {
   type WriteOptions,
 } from '../../../record-io/write/record-import.js'
 import type { WriteProgress } from '../../../record-io/write/write-progress.js'
+import { listed } from '../../../util/format.js'
 import { shellOption } from '../../../util/shell-quote.js'
 import type { CommandContext, CommandOutput } from '../../context/command.js'
 import { openSchemaStore, type SchemaStore } from '../../context/schema-store.js'
@@ -173,14 +174,24 @@ async function previewImport(context: ImportContext, checked: CheckedFile): Prom
 async function runImport(context: ImportContext, checked: CheckedFile): Promise<CommandOutput> {
   const { call, topic, kafka } = context
   const { input, target } = checked
-  const schemaWarnings = await input.registerSchemas(kafka.brokers)
+  const changes: string[] = []
+  let schemaWarnings: readonly string[]
   let { written } = checked
-  if (target.isNew) {
-    await createTopic(kafka, topic, target.partitions)
-    const topicId = kafka.brokers.knownTopicId(topic)
-    written = input.progress(new Map([[topic, { ...target, topicId }]]))
+  try {
+    const subjects = call.has('skip-schemas') ? [] : input.subjects
+    if (subjects.length > 0) changes.push(`may have registered schemas of ${listed(subjects)}`)
+    schemaWarnings = await input.registerSchemas(kafka.brokers)
+    if (target.isNew) {
+      await createTopic(kafka, topic, target.partitions)
+      changes.push(`has created topic ${topic}`)
+      const topicId = kafka.brokers.knownTopicId(topic)
+      written = input.progress(new Map([[topic, { ...target, topicId }]]))
+    }
+    await write(context, { ...checked, written })
+  } catch (error) {
+    if (changes.length > 0) call.notify(`the import ${changes.join(', and ')}`)
+    throw error
   }
-  await write(context, { ...checked, written })
   const warnings = [
     ...checked.warnings,
     ...schemaWarnings,
@@ -215,7 +226,7 @@ async function createTopic(
   partitions: number,
 ): Promise<void> {
   try {
-    await kafka.createTopic({ name, partitions })
+    await kafka.brokers.withFailover(() => kafka.createTopic({ name, partitions }))
   } catch (error) {
     // The request is repeated if its response is lost.
     const exists = error instanceof KafkaError && error.code === ErrorCode.TOPIC_ALREADY_EXISTS
@@ -344,11 +355,9 @@ async function planTopic(
   }
   const summary = input.summaries.get(name)
   const partitions = summary?.exportedPartitions(name)
-  const planned = await new Admin(() => brokers).validateTopic({
-    name,
-    partitions,
-    configs: new Map(),
-  })
+  const planned = await brokers.withFailover(() =>
+    new Admin(() => brokers).validateTopic({ name, partitions, configs: new Map() }),
+  )
   return {
     isNew: true,
     partitions:

@@ -1,3 +1,4 @@
+import { withFailureNote } from '../../../admin/changes.js'
 import { parseReference, requireNoOtherWriter } from '../../../schema-registry/administration.js'
 import { schemaTypeOfFile } from '../../../schema-registry/file-type.js'
 import type { SchemaContent } from '../../../schema-registry/model.js'
@@ -191,7 +192,9 @@ async function remove(call: CommandContext, schemas: Schemas): Promise<CommandOu
         throw error
     })
   }
-  const versions = await send({ permanent })
+  const versions = permanent
+    ? await withFailureNote('only the soft delete has taken effect', () => send({ permanent }))
+    : await send({ permanent })
   const what = `${cell(subject)} ${plural(versions.length, 'version')} ${versions.join(', ')}`
   return {
     json: { subject, versions, permanent },

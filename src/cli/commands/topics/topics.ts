@@ -1,7 +1,12 @@
+import { applyInOrder, withFailureNote } from '../../../admin/changes.js'
 import { byName, describeConfigs } from '../../../admin/configs.js'
+import { knownTopic } from '../../../client/metadata.js'
 import type { Of } from '../../../http/schema.js'
 import { ConfigResourceType } from '../../../metadata/config/resource.js'
+import { requireTopicName } from '../../../metadata/topic-name.js'
+import { KafkaOperations } from '../../../operations/kafka-operations.js'
 import type { Topic } from '../../../operations/models.js'
+import type { Operations, TopicToCreate } from '../../../operations/operations.js'
 import { counted } from '../../../util/format.js'
 import type { CommandContext, CommandForm, CommandOutput } from '../../context/command.js'
 import type { OptionSyntax } from '../../parsing/parser.js'
@@ -71,7 +76,7 @@ export const topicCommands: readonly CommandForm[] = [
     },
     aliases: { ...SET_ALIASES, '--replication-factor': '--replicas' },
     hints: { '--if-not-exists': 'samsa tool kafka-topics --create has this option' },
-    run: (call) => forEachTopic(call, createTopic),
+    run: (call) => forEachTopic(call, 'created', checkCreation, createTopic),
   },
   {
     words: 'topics alter',
@@ -131,13 +136,15 @@ export const topicCommands: readonly CommandForm[] = [
     args: ['TOPIC...'],
     help: 'Delete topics',
     aliases: TOPIC_ALIASES,
-    run: (call) => forEachTopic(call, deleteTopic),
+    run: (call) => forEachTopic(call, 'deleted', checkDeletion, deleteTopic),
   },
 ]
 
-/** Changes each named topic. Every change is confirmed immediately, because a later one can fail. */
+/** Checks all named topics, and then changes each. Every change is confirmed immediately. */
 async function forEachTopic(
   call: CommandContext,
+  verb: string,
+  check: (call: CommandContext, name: string) => Promise<void>,
   change: (call: CommandContext, name: string) => Promise<CommandOutput>,
 ): Promise<CommandOutput> {
   if (call.args.length === 1) return change(call, call.args[0]!)
@@ -147,12 +154,17 @@ async function forEachTopic(
       `'${number}' looks like a count: use --partitions to create partitions, or a separate command for a topic of that name`,
     )
   }
-  const topics: unknown[] = []
-  for (const name of call.args) {
-    const { json, lines, terminalLines = lines } = await change(call, name)
-    topics.push(json)
-    if (!call.has('json')) for (const line of terminalLines) call.print(line)
-  }
+  const names = [...new Set(call.args)]
+  for (const name of names) await withFailureNote(`no topic was ${verb}`, () => check(call, name))
+  const changes = names.map((name) => ({
+    name,
+    apply: async () => {
+      const { json, lines, terminalLines = lines } = await change(call, name)
+      if (!call.has('json')) for (const line of terminalLines) call.print(line)
+      return json
+    },
+  }))
+  const topics = await applyInOrder(verb, changes)
   return { json: { topics }, lines: [] }
 }
 
@@ -174,14 +186,36 @@ async function describeTopic(call: CommandContext): Promise<CommandOutput> {
 const configsToSet = (call: CommandContext): Map<string, string> =>
   new Map(call.values('set').map((text) => parseKeyValue('--set', text)))
 
-async function createTopic(call: CommandContext, name: string): Promise<CommandOutput> {
+function topicToCreate(call: CommandContext, name: string): TopicToCreate {
   const replicationFactor = call.integer('replicas', MAX_REPLICAS)
   const partitions = call.integer('partitions', MAX_PARTITIONS)
   const topic = { name, partitions, configs: Object.fromEntries(configsToSet(call)) }
-  const json =
-    replicationFactor === undefined
-      ? await (await call.operations()).createTopic(topic)
-      : await (await call.kafka()).createTopic({ ...topic, replicationFactor })
+  return replicationFactor === undefined ? topic : { ...topic, replicationFactor }
+}
+
+/** The control API cannot choose a replication factor. */
+const creatorOf = (call: CommandContext): Promise<Operations> =>
+  call.has('replicas') ? call.kafka() : call.operations()
+
+async function checkCreation(call: CommandContext, name: string): Promise<void> {
+  const topic = topicToCreate(call, name)
+  const operations = await creatorOf(call)
+  if (operations instanceof KafkaOperations) return operations.validateTopic(topic)
+  // The topics differ only in their names, so any other error affects the first one.
+  requireTopicName(name)
+  const { topics } = await operations.topics()
+  if (topics.some((each) => each.name === name)) throw new Error(`topic ${name} already exists`)
+}
+
+async function checkDeletion(call: CommandContext, name: string): Promise<void> {
+  const operations = await call.operations()
+  if (operations instanceof KafkaOperations) await knownTopic(operations.brokers, name)
+  else await operations.topic(name)
+}
+
+async function createTopic(call: CommandContext, name: string): Promise<CommandOutput> {
+  const topic = topicToCreate(call, name)
+  const json = await (await creatorOf(call)).createTopic(topic)
   const size = counted(json.partitions.length, 'partition')
   return { ...topicOutput(json), terminalLines: [`created topic ${cell(name)} with ${size}`] }
 }

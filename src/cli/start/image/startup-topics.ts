@@ -5,14 +5,13 @@ import type { LoadedSeed } from '../../../harness/seed/loaded-seed.js'
 import { ConfigResourceType } from '../../../metadata/config/resource.js'
 import { isAlone, type NodeConfiguration } from '../../../node/node-properties.js'
 import type { LocalBroker } from '../../../observe/local-broker.js'
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
+import { ErrorCode, isRetriableCode, KafkaError } from '../../../protocol/errors.js'
 import type { Environment } from '../../parsing/environment.js'
 
 const RETRY_MS = 500
+/** The errors that also pass while a cluster starts, although they are not retriable. */
 const TRANSIENT: readonly ErrorCode[] = [
   ErrorCode.INVALID_REPLICATION_FACTOR,
-  ErrorCode.NOT_CONTROLLER,
-  ErrorCode.REQUEST_TIMED_OUT,
   // Another broker has created the topic, and the local metadata does not show it yet.
   ErrorCode.TOPIC_ALREADY_EXISTS,
 ]
@@ -119,7 +118,7 @@ export class StartupTopics {
     } catch (error) {
       if (!(error instanceof KafkaError)) return false
       if (error.code === ErrorCode.INVALID_REPLICATION_FACTOR) this.#reportWaiting(topic)
-      if (TRANSIENT.includes(error.code)) return false
+      if (isRetriableCode(error.code) || TRANSIENT.includes(error.code)) return false
       this.logger.error(
         { topic: topic.name },
         `KAFKA_CREATE_TOPICS: cannot create ${error.message}`,

@@ -1,6 +1,6 @@
 import { Admin } from '../../../admin/admin.js'
 import { partitionForKey } from '../../../client/partitioner.js'
-import { IDEMPOTENT_ROUTE, sendBatches } from '../../../client/produce.js'
+import { IDEMPOTENT_ROUTE, PLAIN_ROUTE, sendBatches } from '../../../client/produce.js'
 import { systemRandom } from '../../../env/random.js'
 import { systemClock } from '../../../env/time/clock.js'
 import type { KafkaOperations } from '../../../operations/kafka-operations.js'
@@ -102,7 +102,7 @@ export class TopicProducer {
     }
     const identity = this.#identity?.identify(topic, index, records.length)
     const batch = buildBatch({ records, compression, timestamp: systemClock.now(), ...identity })
-    const leader = brokers.leader(topic, index, identity && IDEMPOTENT_ROUTE)
+    const leader = brokers.leader(topic, index, identity ? IDEMPOTENT_ROUTE : PLAIN_ROUTE)
     const options = { topic, acks, timeoutMs: TIMEOUT_MS }
     const [response] = await sendBatches(leader, options, [{ index, records: batch }])
     const { errorCode, errorMessage } = response!

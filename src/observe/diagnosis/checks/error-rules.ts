@@ -1,7 +1,6 @@
 // Assigns error responses and closed connections to rules.
 
-import type { ErrorName } from '../../../protocol/errors.js'
-import { errorReferences } from '../../../protocol/reference/errors.js'
+import { ErrorCode, type ErrorName, isRetriableCode } from '../../../protocol/errors.js'
 import type { FailureEvent } from '../../history/failures.js'
 import type { RuleName } from '../rules.js'
 
@@ -62,4 +61,4 @@ export function ruleOf({ api, error, refusal }: FailureEvent): RuleName | undefi
 
 /** Whether clients recover from an error in normal operation, such as after a leader change. */
 export const isTransient = (error: ErrorName): boolean =>
-  RECOVERABLE.has(error) || errorReferences[error]?.retriable === true
+  RECOVERABLE.has(error) || isRetriableCode(ErrorCode[error])
