@@ -87,7 +87,7 @@ function mayHaveApplied(error: unknown): boolean {
   if (error instanceof KafkaError)
     return isRetriable(error) || error.code === ErrorCode.UNKNOWN_SERVER_ERROR
   // The rejections of the control API and of the file system have a code.
-  return error instanceof NetworkError || !(error instanceof Error && 'code' in error)
+  return error instanceof NetworkError || (error as { code?: unknown }).code === undefined
 }
 
 /** Runs a step before or after the changes. Its error gets the note, such as `nothing was deleted`. */

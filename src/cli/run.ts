@@ -76,8 +76,11 @@ export async function runCommand(
   const invocation = await parseCommandLine([name, ...args])
   if (invocation.kind === 'help') return invocation.lines
   if (invocation.kind !== 'client') throw new Error(`samsa ${name} is not a client command`)
+  let unfinished = ''
   const write: CommandHost['write'] = async (data) => {
-    for (const line of Buffer.from(data).toString().split('\n').slice(0, -1)) print(line)
+    const lines = (unfinished + Buffer.from(data).toString()).split('\n')
+    unfinished = lines.pop()!
+    for (const line of lines) print(line)
   }
   const ignore = (): void => {}
   const captured = {

@@ -197,13 +197,9 @@ function sourceRecord(
 }
 
 /** The start of each line of an export. */
-const EXPORTED_LINE = /^\{"partition":\d+,/
+const EXPORTED_LINE = /^\{"partition":\d+(,|$)/
 
-/** Tests whether an invalid last line is the start of a row, which has an unclosed string or bracket. */
-function isLineCut({ text, line }: JsonItem): boolean {
-  const isRow = line > 1 ? /^\s*\{/.test(text) : EXPORTED_LINE.test(text)
-  return isRow && new JsonSplitter(0).split(`${text}\n`).length === 0
-}
+const isUnclosed = (text: string): boolean => new JsonSplitter(0).split(`${text}\n`).length === 0
 
 /** @throws TypeError with the line and column */
 export function parseItem(item: JsonItem): Json {
@@ -212,9 +208,11 @@ export function parseItem(item: JsonItem): Json {
     return parseJson(text, EXACT_JSON)
   } catch (error) {
     if (!(error instanceof JsonError)) throw error
-    if (item.isUnterminated && isLineCut(item)) {
+    // As text, the lines of an export would be stored with their envelopes.
+    const isExport = EXPORTED_LINE.test(text) || (line > 1 && '{"partition":'.startsWith(text))
+    if (isExport && item.isUnterminated && isUnclosed(text)) {
       throw new TypeError(
-        `the file is incomplete, because it ends within line ${line}. Export or copy it again, or remove that line to load the others`,
+        `the export is incomplete, because it ends within line ${line}. Export the topic again, or remove that line to load the other records`,
         { cause: error },
       )
     }
@@ -230,8 +228,7 @@ export function parseItem(item: JsonItem): Json {
     const found = positionAt(text.slice(start.offset), error.offset - start.offset)
     const at = found.column + (found.line === 1 ? start.column - 1 : 0)
     const message = `line ${start.line + found.line - 1}: ${error.reason} at column ${at}${hint}`
-    // As text, the lines of an export would be stored with their envelopes.
-    if (!isLine || EXPORTED_LINE.test(text)) throw new TypeError(message, { cause: error })
+    if (!isLine || isExport) throw new TypeError(message, { cause: error })
     throw new ReadingError(message, [{ ...AS_LINES, action: 'load each line as unchecked text' }])
   }
 }

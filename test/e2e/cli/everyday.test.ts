@@ -85,14 +85,31 @@ t.test('bash completes commands and topics', async (t) => {
   const complete = (...words: string[]) => {
     // As bash does at Tab: it calls the function that is registered for the command.
     const script = `source <(samsa completion bash)
-      COMP_WORDS=("$@") COMP_CWORD=$(($# - 1))
-      $(complete -p samsa | sed 's/.*-F \\([^ ]*\\).*/\\1/')
+      COMP_LINE="$*"; COMP_POINT=\${#COMP_LINE}
+      $(complete -p samsa | sed 's/.*-F \\([^ ]*\\).*/\\1/') samsa "\${!#}"
       printf '%s\\n' "\${COMPREPLY[@]}"`
     const bash = spawnSync('bash', ['-c', script, 'bash', 'samsa', ...words], { env })
     return `${bash.stdout}${bash.stderr}`.trimEnd().split('\n')
   }
   t.strictSame(complete('topics', 'd'), ['describe', 'delete'])
   t.strictSame(complete('topics', 'describe', 'o'), ['orders', 'other'])
+})
+
+t.test('a directory is no empty stdin', async (t) => {
+  const command = ['-c', '"$@" < .', 'sh', process.execPath, MAIN, 'decode']
+  t.match(spawnSync('sh', command, { encoding: 'utf8' }), {
+    status: 1,
+    stderr: /stdin is a directory/,
+  })
+})
+
+t.test('decode accepts an argument that is too long to be a path', async (t) => {
+  const clientId = Buffer.from('c'.repeat(3000)).toString('hex')
+  const frame = `00000bc2 0012 0000 00000001 0bb8 ${clientId}`.replaceAll(' ', '')
+  t.match(await samsa(t, temporaryDirectory(t), 'decode', frame), {
+    exitCode: 0,
+    stdout: /ApiVersions/,
+  })
 })
 
 t.test('piped lines become records', async (t) => {

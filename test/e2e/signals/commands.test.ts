@@ -58,9 +58,9 @@ const SUBJECTS: Subject[] = [
   {
     line: 'export TOPIC backup.jsonl',
     stall: atSecondPartition,
-    report: /incomplete after 1 record/,
+    report: /incomplete after 0 records/,
   },
-  { line: 'export TOPIC', stall: atSecondPartition, report: /incomplete after 1 record/ },
+  { line: 'export TOPIC', stall: atSecondPartition, report: /incomplete after 0 records/ },
   { line: 'consume TOPIC', stall: atSecondPartition },
   {
     line: 'consume TOPIC --group TOPIC',

@@ -6,7 +6,7 @@ import {
 } from '../../../src/client/socket-transport.js'
 import { systemNetwork } from '../../../src/env/net/node-network.js'
 import { systemRandom } from '../../../src/env/random.js'
-import { systemClock } from '../../../src/env/time/clock.js'
+import { type Clock, pause, systemClock } from '../../../src/env/time/clock.js'
 import {
   CLOSE_CONNECTION,
   type Handler,
@@ -137,6 +137,37 @@ t.test('a request timeout closes the connection and fails the later requests', a
   t.equal(world.passedMs, TIMEOUT_MS)
   t.equal(await world.run(request(3)), 3, 'over another connection')
   t.ok(server.connectionCount <= 2)
+})
+
+t.test('a response that arrives during a pause of the process is no timeout', async (t) => {
+  const world = new VirtualWorld()
+  let pausedMs = 0
+  const clock: Clock = {
+    now: () => world.clock.now(),
+    monotonicMs: () => world.clock.monotonicMs() + pausedMs,
+    after: (delayMs, callback) => world.clock.after(delayMs, callback),
+  }
+  // The process resumes with its overdue timer, and reads the response afterwards.
+  const late = handler(HeartbeatRequest, HeartbeatResponse, {
+    handle: async () => {
+      pausedMs += 60_000
+      await pause(world.clock, TIMEOUT_MS)
+      return { errorCode: ErrorCode.NONE }
+    },
+    refuse: (_, { code }) => ({ errorCode: code }),
+  })
+  await world.serve('there', 9093, [versions().apiHandler, late])
+  const options = {
+    network: world.network.machine('here'),
+    clock,
+    random: systemRandom,
+    clientId: 'c',
+    requestTimeoutMs: TIMEOUT_MS,
+  }
+  const client = new SocketTransport(options, { host: 'there', port: 9093 })
+  const body = { groupId: 'g', generationId: 0, memberId: '' }
+  const response = client.send(HeartbeatRequest, HeartbeatResponse, LATEST_VERSION, body)
+  t.match(await world.run(response), { errorCode: ErrorCode.NONE })
 })
 
 t.test('a lost connection is reestablished with increasing backoff', async (t) => {

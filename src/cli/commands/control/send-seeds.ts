@@ -14,6 +14,7 @@ import {
 import { diskStorage, requireFile, type SeedStorage } from '../../../harness/seed/seed-storage.js'
 import type { Of } from '../../../http/schema.js'
 import { importCommand } from '../../../record-io/write/import-command.js'
+import { shellOption } from '../../../util/shell-quote.js'
 import type { CommandContext, CommandOutput } from '../../context/command.js'
 import { ControlApiError, type ControlClient, path } from '../../context/control-client.js'
 import { UsageError } from '../../parsing/usage.js'
@@ -62,7 +63,11 @@ async function readSeedFile(given: string, { value }: CommandContext): Promise<S
   const file = given === '-' ? STDIN_FILE : given
   const topic = value('topic') ?? topicIn(file)
   const control = value('control')?.replace(/[^/]*@/, 'USER:PASSWORD@')
-  const alternative = importCommand([topic, given, ...(control ? ['--control', control] : [])], {})
+  const alternative = importCommand(
+    [topic, given],
+    {},
+    control ? [shellOption('--control', control)] : [],
+  )
   if (!isSeedFile(file)) {
     throw new UsageError(
       `${file}: ${SEED_NAME_RULE}.\nTo load it as a data file, run: ${alternative}`,

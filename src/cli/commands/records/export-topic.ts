@@ -12,6 +12,7 @@ import {
 } from '../../../record-io/display/export-lines.js'
 import { SchemaCollector } from '../../../record-io/schemas/exported-schemas.js'
 import { addToMessage } from '../../../util/error-message.js'
+import { counted } from '../../../util/format.js'
 import type { CommandContext, CommandOutput } from '../../context/command.js'
 import { openSchemaStore } from '../../context/schema-store.js'
 import { UsageError } from '../../parsing/usage.js'
@@ -19,6 +20,7 @@ import { Progress } from '../../terminal/progress.js'
 import { cell } from '../../terminal/table.js'
 import { errorLine, escapeJson } from '../../terminal/terminal.js'
 import { localSchemaOptions } from '../common/record-options.js'
+import { ExportText } from './export-text.js'
 import type { RecordPrinter } from './record-printer.js'
 import { parseRange } from './record-range.js'
 import { selectRecords, type TopicRanges } from './record-reader.js'
@@ -51,23 +53,21 @@ export async function exportTopic(call: CommandContext): Promise<CommandOutput> 
   // Any other file is opened only when the selection has proved valid.
   let output: FileWriter | undefined = isStdout ? stdout(call) : replacement
   const progress = new Progress(systemClock)
-  let exported = 0
-  const writeText = async (text: string): Promise<void> => {
+  const text = new ExportText(async (part) => {
     output ??= await createNamedFile(file)
     // A gzip file can consist of several members.
-    await output.write(isGzip ? gzipSync(Buffer.from(text), { level: -1 }) : text)
-  }
+    await output.write(isGzip ? gzipSync(Buffer.from(part), { level: -1 }) : part)
+  })
   const write = async (lines: readonly ExportedLine[]): Promise<void> => {
     if (lines.length === 0) return
-    await writeText(
-      await exportText(lines, collector, exported === 0 ? reader.partitionCount : undefined),
-    )
-    exported += lines.length
-    progress.update(`exported ${exported} records`)
+    const partitionCount = text.count === 0 ? reader.partitionCount : undefined
+    await text.append(await exportText(lines, collector, partitionCount), lines.length)
+    progress.update(`exported ${text.count} records`)
   }
   const describeResult = (): string => {
     if (replacement) return replacement.isPending ? ` (${file} is unchanged)` : ''
-    return output ? ` (the export is incomplete after ${exported} records)` : ''
+    if (output === undefined) return ''
+    return ` (the export is incomplete after ${counted(text.completeCount, 'record')})`
   }
   let isRunning = true
   call.onStopSignal((exitCode) => {
@@ -81,13 +81,14 @@ export async function exportTopic(call: CommandContext): Promise<CommandOutput> 
   try {
     const read = SELECTION_OPTIONS.some((name) => call.has(name)) ? readSelection : readAll
     await read({ reader, ranges }, write, call)
-    if (exported === 0) await writeText('')
+    await text.finish()
     replacement?.commit()
-    progress.finish(`exported ${exported} records`)
+    progress.finish(`exported ${text.count} records`)
     for (const stop of openTransactionsIn(ranges)) {
       warn(`The export of ${stop}. Export again when it has ended`)
     }
   } catch (error) {
+    await text.abandon().catch(() => {})
     for (const warning of warnings) call.notify(`warning: ${warning}`)
     if (error instanceof Error && !(error instanceof UsageError)) {
       addToMessage(error, describeResult())
@@ -101,6 +102,7 @@ export async function exportTopic(call: CommandContext): Promise<CommandOutput> 
   warnings.push(...(collector?.warnings ?? []))
   for (const warning of warnings) call.printStderr(errorLine(`warning: ${warning}`))
   if (isStdout) return { json: undefined, lines: [] }
+  const exported = text.count
   return { json: { exported, warnings }, lines: [`exported ${exported} to ${cell(file)}`] }
 }
 

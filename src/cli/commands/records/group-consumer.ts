@@ -8,7 +8,7 @@ import type { TopicReader } from '../../../client/consumer/topic-reader.js'
 import { EARLIEST, LATEST } from '../../../client/list-offsets.js'
 import { addToMessage } from '../../../util/error-message.js'
 import { counted } from '../../../util/format.js'
-import { shellQuote } from '../../../util/shell-quote.js'
+import { samsaCommand, shellOption } from '../../../util/shell-quote.js'
 import type { CommandContext } from '../../context/command.js'
 import { UsageError } from '../../parsing/usage.js'
 import { isClosedPipe, OutputError } from '../../terminal/output-error.js'
@@ -132,7 +132,7 @@ export class GroupConsumer {
   #reportUnusedStart(): void {
     const hasOffsets = this.#consumer.positions.some(({ committed }) => committed !== undefined)
     if (!hasOffsets || !this.call.has('from')) return
-    const command = this.#resetCommand(['--to', this.resetTo === LATEST ? 'latest' : 'earliest'])
+    const command = this.#resetCommand([`--to ${this.resetTo === LATEST ? 'latest' : 'earliest'}`])
     this.call.notify(
       `group ${this.#groupId} resumes at its committed offsets, and --from applies only to partitions without one. To move the group, stop its members and run: ${command}`,
     )
@@ -161,15 +161,15 @@ export class GroupConsumer {
   }
 
   #commitAdvice({ partition, offset }: PartitionPosition): string {
-    const command = this.#resetCommand(['--partition', `${partition}`, '--to', `${offset}`])
+    const command = this.#resetCommand([`--partition ${partition}`, `--to ${offset}`])
     return `To commit partition ${partition} once the group is empty, run: ${command}`
   }
 
-  #resetCommand(args: readonly string[]): string {
+  #resetCommand(options: readonly string[]): string {
     const { call, reader } = this
     const given = CONNECTION_OPTIONS.filter((name) => call.has(name))
-    const connection = given.flatMap((name) => [`--${name}`, call.value(name)!])
-    const target = [this.#groupId, '--topic', reader.options.topic]
-    return `samsa groups reset ${[...target, ...args, ...connection].map(shellQuote).join(' ')}`
+    const connection = given.map((name) => shellOption(`--${name}`, call.value(name)!))
+    const topic = shellOption('--topic', reader.options.topic)
+    return samsaCommand('groups reset', [this.#groupId], [topic, ...options, ...connection])
   }
 }

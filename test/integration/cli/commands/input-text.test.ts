@@ -1,0 +1,212 @@
+// The text that `samsa produce` and `samsa import` read.
+import { appendFileSync, truncateSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { gzipSync } from 'node:zlib'
+import fc from 'fast-check'
+import t from 'tap'
+import type { CommandHost } from '../../../../src/cli/context/command.js'
+import { type ClientInvocation, parseCommandLine } from '../../../../src/cli/program.js'
+import { processHost, runToExit } from '../../../../src/cli/run.js'
+import { startBroker } from '../../../../src/index.js'
+import { decodeMarkedText } from '../../../../src/record-io/read/marked-text.js'
+import { temporaryDirectory } from '../../../support/teardown.js'
+import { until } from '../../../support/until.js'
+
+const BOM = '\ufeff'
+const broker = await startBroker()
+t.teardown(() => broker.close())
+const directory = temporaryDirectory(t)
+let names = 0
+const newTopic = (): string => `t${names++}`
+
+const ENCODINGS: Readonly<Record<string, (text: string) => Buffer>> = {
+  'UTF-8': (text) => Buffer.from(text),
+  'UTF-8 with a mark': (text) => Buffer.from(BOM + text),
+  'UTF-16LE': (text) => Buffer.from(BOM + text, 'utf16le'),
+  'UTF-16BE': (text) => Buffer.from(BOM + text, 'utf16le').swap16(),
+}
+
+function fileWith(content: string | Buffer): string {
+  const path = join(directory, `file-${names++}`)
+  writeFileSync(path, content)
+  return path
+}
+
+async function* chunksOf(bytes: Buffer, size: number): AsyncGenerator<Buffer> {
+  for (let at = 0; at < bytes.length; at += size) yield bytes.subarray(at, at + size)
+}
+
+async function samsa(args: readonly string[], host: Partial<CommandHost> = {}) {
+  const result = { stdout: '', stderr: '' }
+  const invocation = await parseCommandLine([...args, '-b', broker.bootstrapServers])
+  const exitCode = await runToExit(invocation as ClientInvocation, {
+    ...processHost(),
+    isTerminal: false,
+    onStopSignal: () => {},
+    write: async (data) => {
+      result.stdout += data
+    },
+    printStderr: (line) => {
+      result.stderr += `${line}\n`
+    },
+    ...host,
+  })
+  return { ...result, exitCode }
+}
+
+async function stored(topic: string): Promise<unknown[][]> {
+  const lines = (await samsa(['export', topic])).stdout.split('\n').slice(0, -1)
+  return lines.map((line) => JSON.parse(line)).map(({ key, value }) => [key, value])
+}
+
+t.test('produce and import store the same records for every encoding and line end', async (t) => {
+  const rows = [
+    ['a', 'café'],
+    ['b', '\u{1f600}\u010a'],
+    ['a', `x${BOM}`],
+  ]
+  for (const [name, encode] of Object.entries(ENCODINGS)) {
+    for (const end of ['\n', '\r\n', '\r']) {
+      const file = fileWith(encode([...rows.map((row) => row.join(':')), '', ' ', ''].join(end)))
+      const [produced, imported] = [newTopic(), newTopic()]
+      const result = await samsa(['produce', produced, '--file', file, '-K', ':'])
+      t.match(result, { exitCode: 0, stderr: '', stdout: /produced 3 records/ })
+      await samsa(['import', imported, file, '--key-separator', ':'])
+      t.strictSame([await stored(produced), await stored(imported)], [rows, rows], name)
+    }
+  }
+})
+
+async function decoded(bytes: Buffer, chunkSize: number): Promise<Buffer> {
+  const chunks: Buffer[] = []
+  for await (const chunk of decodeMarkedText(chunksOf(bytes, chunkSize), () => {}))
+    chunks.push(chunk)
+  return Buffer.concat(chunks)
+}
+
+t.test('only a byte order mark changes the input, wherever its chunks end', async (t) => {
+  const size = fc.integer({ min: 1, max: 9 })
+  const text = fc.string({ unit: 'grapheme', minLength: 1 }).map((line) => `a${line}\nb`)
+  const encoding = fc.constantFrom(...Object.values(ENCODINGS))
+  await fc.assert(
+    fc.asyncProperty(text, encoding, size, async (text, encode, size) => {
+      return (await decoded(encode(text), size)).equals(Buffer.from(text))
+    }),
+    { seed: 1 },
+  )
+  const byte = fc.constantFrom(0, 0x0a, 0x61, 0x1f, 0x8b, 0xef, 0xbb, 0xbf, 0xfe, 0xff)
+  const unmarked = fc
+    .array(byte)
+    .map((bytes) => Buffer.from(bytes))
+    .filter((bytes) => !/^(efbbbf|fffe|feff)/.test(bytes.toString('hex')))
+  await fc.assert(
+    fc.asyncProperty(unmarked, size, async (bytes, size) =>
+      (await decoded(bytes, size)).equals(bytes),
+    ),
+    { seed: 1, numRuns: 1000 },
+  )
+  for (const hex of ['fffe0a', 'fffe610a', 'fffe00d86100', 'fffe0000']) {
+    t.equal((await decoded(Buffer.from(hex, 'hex'), 64)).toString('hex'), hex, 'it is not UTF-16')
+  }
+})
+
+t.test('produce warns about input that it stores differently than a user may expect', async (t) => {
+  const warning = async (content: Buffer): Promise<string> =>
+    (await samsa(['produce', newTopic(), '--file', fileWith(content)])).stderr
+  t.match(await warning(gzipSync('a\n')), /warning: .*compressed with gzip.*decompress it first/)
+  t.match(await warning(Buffer.from('text\n', 'utf16le')), /warning: .*UTF-16/)
+  t.equal(await warning(Buffer.from('\0\0\0\0\x01a\0\xff\n', 'latin1')), '')
+  const { stderr } = await samsa(['produce', newTopic(), 'x', '-k', '\ufffd', '-H', 'h=\ufffd'])
+  t.match(stderr, /warning: U\+FFFD in --key and --header/)
+  t.match(await samsa(['produce', 't', '--file', directory]), { exitCode: 1, stderr: /directory/ })
+})
+
+t.test('Ctrl-C reports the produced lines while stdin is open', async (t) => {
+  const topic = newTopic()
+  const listeners: ((exitCode: number) => void)[] = []
+  let isWaiting = false
+  const running = samsa(['produce', topic, '-K', ':'], {
+    onStopSignal: (listener) => void listeners.push(listener),
+    input: async function* () {
+      yield Buffer.from('a:1\n\nb:2\nc:')
+      isWaiting = true
+      await new Promise(() => {})
+    },
+  })
+  await until(() => isWaiting, 'the second read')
+  for (const listener of listeners) listener(130)
+  const { exitCode, stderr } = await running
+  t.equal(exitCode, 130)
+  const token = /2 of the records were written.*--resume (\S+)/s.exec(stderr)![1]!
+  const input = () => chunksOf(Buffer.from('a:1\n\nb:2\nc:3\n'), 100)
+  await samsa(['produce', topic, '-K', ':', '--resume', token], { input })
+  t.strictSame((await stored(topic)).join(' '), 'a,1 b,2 c,3')
+})
+
+t.test('an import writes only the content that it has checked', async (t) => {
+  const row = `{"text":"${'x'.repeat(988)}"}\n`
+  const importWhile = async (change: (file: string) => void) => {
+    const [topic, file] = [newTopic(), fileWith(row.repeat(600))]
+    // The listener is added after the check, and before the write.
+    const result = await samsa(['import', topic, file], { onStopSignal: () => change(file) })
+    return { ...result, count: (await stored(topic)).length }
+  }
+  const truncated = await importWhile((file) => truncateSync(file, 400 * row.length))
+  t.match(truncated, { exitCode: 1, stderr: /the file has changed/ })
+  t.match(truncated.stderr, new RegExp(`${truncated.count} of 600 records were written`))
+  const rewritten = await importWhile((file) =>
+    writeFileSync(file, row.replace('x', 'y').repeat(600)),
+  )
+  t.match(rewritten, { exitCode: 1, count: 0 })
+  t.match(await importWhile((file) => appendFileSync(file, 'invalid\n')), {
+    exitCode: 0,
+    count: 600,
+  })
+})
+
+t.test('an export that has ended early is not imported', async (t) => {
+  const source = newTopic()
+  await broker.createTopic(source, { partitions: 2 })
+  for (const partition of ['0', '1'])
+    await samsa(['produce', source, 'é', '{"a":1}', '-p', partition])
+  const writes: string[] = []
+  await samsa(['export', source], { write: async (data) => void writes.push(`${data}`) })
+  const whole = Buffer.from(writes.join(''))
+  const written = writes.map((_, i) => Buffer.byteLength(writes.slice(0, i + 1).join('')))
+  const ends = [
+    ...written,
+    20,
+    whole.indexOf('\n') + 2,
+    whole.indexOf('\n') + 15,
+    whole.indexOf('é') + 1,
+    whole.length - 9,
+  ]
+  for (const end of ends.filter((each) => each < whole.length)) {
+    const { exitCode, stderr } = await samsa(['import', 'never', fileWith(whole.subarray(0, end))])
+    t.match({ exitCode, stderr }, { exitCode: 1, stderr: /incomplete/ }, `${end} bytes`)
+    t.notMatch(stderr, /--format lines/)
+  }
+  const trimmed = await samsa(['import', newTopic(), fileWith(whole.subarray(0, -1))])
+  t.match(trimmed, { exitCode: 0, stdout: /imported 4/ })
+  t.notMatch(trimmed.stderr, /warning/)
+})
+
+t.test('the advice for a document with one element per line loads its elements', async (t) => {
+  for (const [count, padding] of [
+    [3, 10],
+    [400, 300],
+    [3, 70_000],
+  ] as const) {
+    const elements = Array.from({ length: count }, (_, id) => ({ id, text: 'x'.repeat(padding) }))
+    const lines = elements.map((each) => JSON.stringify(each)).join(',\n')
+    const [topic, file] = [newTopic(), fileWith(`{"type":"List","features":[${lines}],"bbox":[1]}`)]
+    const { stderr } = await samsa(['import', topic, file])
+    t.match(stderr, /--array-field features/)
+    t.notMatch(stderr, /--format lines/)
+    await samsa(['import', topic, file, '--array-field', 'features'])
+    t.strictSame(
+      (await stored(topic)).map(([, value]) => value),
+      elements,
+    )
+  }
+})
