@@ -1,56 +1,82 @@
+import type { Brokers } from '../client/brokers.js'
 import type { ClusterClient } from '../client/cluster-client.js'
+import type { OffsetRange } from '../client/consumer/fetched-records.js'
 import {
-  EARLIEST,
-  LATEST,
-  type Offsets,
-  queryLeaders,
-  timestampQuery,
-} from '../client/list-offsets.js'
+  findRecord,
+  findTime,
+  type SearchOptions,
+  type SearchResult,
+} from '../client/consumer/record-search.js'
+import { EARLIEST, LATEST, offsetIn, queryLeaders, timestampQuery } from '../client/list-offsets.js'
 import { partitionsIn } from '../client/metadata.js'
+import { isRetriablePartitionError } from '../client/retry.js'
+import { partitionName, type TopicPartition } from '../protocol/topic-partition.js'
 
-/** A position in each partition: an offset, or the first record at or after a timestamp. */
+/** A position in each partition. */
 export type Position =
+  | { readonly edge: 'oldest' | 'newest' }
   | { readonly offset: number }
-  /** Milliseconds since the Unix epoch, {@link EARLIEST} or {@link LATEST}. */
-  | { readonly timestampMs: bigint }
+  /** The first data record at or after this Unix time in ms, or else the end. */
+  | { readonly timeMs: number }
 
-export const FIRST: Position = { timestampMs: EARLIEST }
-export const END: Position = { timestampMs: LATEST }
+export const FIRST: Position = { edge: 'oldest' }
+export const END: Position = { edge: 'newest' }
 
 /**
- * Resolves a position to offsets, clamped to the start and end of each partition.
+ * Resolves a position to an offset within the bounds of a partition.
  *
- * @param lookUp runs a {@link timestampQuery}, and omits unavailable partitions
+ * @throws KafkaError
  */
 export async function resolvePosition(
+  brokers: Brokers,
+  bounds: OffsetRange,
   position: Position,
-  lookUp: (timestamp: bigint) => Promise<Offsets>,
-): Promise<Offsets> {
-  const isOffset = 'offset' in position
-  const found = await lookUp(isOffset ? EARLIEST : position.timestampMs)
-  if (!isOffset && [...found.values()].every((offset) => offset >= 0)) return found
-  const resolved = new Map<string, number>()
-  for (const [name, end] of await lookUp(LATEST)) {
-    const first = found.get(name)
-    if (first === undefined) continue
-    const wanted = isOffset ? Math.max(position.offset, first) : first
-    resolved.set(name, wanted < 0 ? end : Math.min(wanted, end))
-  }
-  return resolved
+  options?: SearchOptions,
+): Promise<SearchResult> {
+  const { from, to } = bounds
+  if ('edge' in position) return { offset: position.edge === 'oldest' ? from : to }
+  if ('offset' in position) return { offset: Math.min(Math.max(position.offset, from), to) }
+  return findTime(brokers, bounds, position.timeMs, options)
 }
 
-/** Resolves a position in every partition that has a leader. @throws KafkaError */
-export function offsetsOf(
-  brokers: ClusterClient,
-  topics: readonly string[],
+/** Like {@link resolvePosition}, and also finds the timestamp of the record that a consumer reads next. */
+export async function previewPosition(
+  brokers: Brokers,
+  bounds: OffsetRange,
   position: Position,
-): Promise<Offsets> {
-  return brokers.withRetries(async () => {
-    const all = partitionsIn(await brokers.topics(topics))
-    return resolvePosition(position, (time) => queryLeaders(brokers, all, timestampQuery(time)))
-  })
+): Promise<SearchResult> {
+  const resolved = await resolvePosition(brokers, bounds, position)
+  if ('timeMs' in position) return resolved
+  const { timestampMs } = await findRecord(brokers, { ...bounds, from: resolved.offset }, {})
+  return timestampMs === undefined ? resolved : { ...resolved, timestampMs }
+}
+
+/** Returns the log start offset and the high watermark of each partition. @throws KafkaError */
+export async function boundsOf(
+  brokers: ClusterClient,
+  partitions: readonly TopicPartition[],
+): Promise<OffsetRange[]> {
+  const names = new Set(partitions.map(partitionName))
+  return brokers.withFailover(async () => {
+    const topics = await brokers.topics([...new Set(partitions.map(({ topic }) => topic))])
+    const led = partitionsIn(topics).filter((each) => names.has(partitionName(each)))
+    const starts = await queryLeaders(brokers, led, timestampQuery(EARLIEST))
+    const ends = await queryLeaders(brokers, led, timestampQuery(LATEST))
+    return partitions.map(({ topic, partition }) => {
+      const [from, to] = [offsetIn(starts, topic, partition), offsetIn(ends, topic, partition)]
+      return { topic, partition, from, to }
+    })
+  }, isRetriablePartitionError)
 }
 
 /** Returns the warning that a requested offset was clamped to a partition's range. */
 export const clampWarning = (partition: string, requested: number, offset: number): string =>
   `offset ${requested} is outside ${partition}; using ${offset}`
+
+/** Returns the warning that the search for a time has stopped early, if it has. */
+export const searchWarning = (
+  partition: TopicPartition,
+  { offset, obstacle }: SearchResult,
+): string | undefined =>
+  obstacle &&
+  `offset ${offset} of ${partitionName(partition)} may be before the first record of that time, because the records cannot be read: ${obstacle}`

@@ -49,6 +49,13 @@ export interface RecordQuery {
   /** First offset to read (default: the log start offset). */
   readonly from?: number
   /**
+   * Starts each partition at its first record at or after this time: a Date, an ISO 8601 string or milliseconds since
+   * the Unix epoch. Without `untilTime`, later records with older timestamps are included.
+   */
+  readonly fromTime?: Date | string | number | undefined
+  /** Selects exactly the records whose timestamps are before this time, and not before `fromTime`. */
+  readonly untilTime?: Date | string | number | undefined
+  /**
    * Maximum number of records per partition (default: all). Without it, `records` throws a RangeError
    * beyond 1,000,000 records in total.
    */

@@ -15,6 +15,7 @@ export const READ_COMMITTED = 1
 /** Special ListOffsets timestamps. */
 export const LATEST = -1n
 export const EARLIEST = -2n
+export const MAX_TIMESTAMP = -3n
 
 /** Offsets by {@link partitionName}. */
 export type Offsets = ReadonlyMap<string, number>
@@ -22,6 +23,8 @@ export type Offsets = ReadonlyMap<string, number>
 export interface OffsetResult extends TopicPartition {
   readonly errorCode: number
   readonly offset: number
+  /** The timestamp of the record that was found, or -1. */
+  readonly timestamp?: bigint
   /** The leader epoch at that offset, or -1. */
   readonly leaderEpoch?: number
 }

@@ -1,7 +1,7 @@
 import { Admin } from '../admin/admin.js'
 import { configTexts } from '../admin/config-texts.js'
 import { partitionViews } from '../admin/partitions.js'
-import type { RecordQuery, RecordView } from '../admin/views.js'
+import type { RecordView } from '../admin/views.js'
 import { ClusterClient } from '../client/cluster-client.js'
 import { loadConsole } from '../console/load-console.js'
 import { parseAddress } from '../env/net/address-text.js'
@@ -10,6 +10,7 @@ import { type Random, systemRandom } from '../env/random.js'
 import { type Clock, pause, systemClock } from '../env/time/clock.js'
 import type { ClusterOptions } from '../harness/options/start-options.js'
 import { TestCluster } from '../harness/test-cluster.js'
+import type { NumericQuery } from '../observe/inspect/topic-records.js'
 import { TopicRecords } from '../observe/inspect/topic-records.js'
 import type { Journal } from '../observe/journal-entry.js'
 import type { ApiName } from '../protocol/api-keys.js'
@@ -135,7 +136,7 @@ export class Stage {
   }
 
   /** Like {@link read}, but returns only the values. */
-  async values(clientId: string, topic: string, query?: RecordQuery): Promise<readonly string[]> {
+  async values(clientId: string, topic: string, query?: NumericQuery): Promise<readonly string[]> {
     return (await this.read(clientId, topic, query)).map(({ value }) => value!)
   }
 
@@ -143,7 +144,7 @@ export class Stage {
   async read(
     clientId: string,
     topic: string,
-    query: RecordQuery = {},
+    query: NumericQuery = {},
   ): Promise<readonly RecordView[]> {
     const client = await this.client(clientId)
     const partitions = async () => (await partitionViews(client, [topic])).get(topic)!

@@ -10,7 +10,7 @@ const UNITS: readonly (readonly [names: RegExp, ms: number])[] = [
 const TERM = /(\d+(?:\.\d+)?)\s*([a-z]+)\s*/gy
 
 /**
- * Parses a relative time such as `90s`, `1h ago`, `1h30m` or `2 days ago`.
+ * Parses a relative time such as `90s`, `1h ago`, `1h30m`, `2 days ago` or `now`.
  *
  * @returns the age in whole milliseconds, or undefined if the text is not a relative time
  */
@@ -19,6 +19,7 @@ export function parseAge(text: string): number | undefined {
     .trim()
     .toLowerCase()
     .replace(/\sago$/, '')
+  if (terms === 'now') return 0
   let [ageMs, length] = [0, 0]
   for (const [term, count, unit] of terms.matchAll(TERM)) {
     const found = UNITS.find(([names]) => names.test(unit!))

@@ -1,9 +1,9 @@
 import { END, FIRST, type Position } from '../../admin/position.js'
-import { systemClock } from '../../env/time/clock.js'
 import { durationMs } from '../../harness/nodes/broker-clock.js'
 import type { Duration } from '../../harness/nodes/logical-clock.js'
 import { timestampMs } from '../../record-io/values/timestamp.js'
 import { parseAge } from '../../util/age.js'
+import { parseTimeOfDay } from '../../util/time-of-day.js'
 import { isUnsignedInteger, UsageError } from './usage.js'
 
 const NAMED: ReadonlyMap<string, Position> = new Map(
@@ -21,19 +21,18 @@ const NAMED: ReadonlyMap<string, Position> = new Map(
 const DATE = /^\d{4}-/
 
 /**
- * Parses an offset, `earliest`, `latest`, a relative time (`1h ago`), an ISO 8601 date or `@TIMESTAMP`.
+ * Parses an offset, `earliest`, `latest`, a relative time (`1h ago`), a time of day, an ISO 8601 date or `@TIMESTAMP`.
  *
  * @throws UsageError
  */
-export function parsePosition(option: string, text: string): Position {
+export function parsePosition(option: string, text: string, nowMs: number): Position {
   const named = NAMED.get(text)
   if (named !== undefined) return named
   if (isUnsignedInteger(text)) return { offset: Number(text) }
-  const timeMs = parseTime(text.replace(/^s?@/, ''), text.startsWith('s@'))
-  // Negative timestamps have special meanings in ListOffsets.
-  if (timeMs !== undefined) return { timestampMs: BigInt(Math.max(0, timeMs)) }
+  const timeMs = parseTime(text.replace(/^s?@/, ''), text.startsWith('s@'), Math.floor(nowMs))
+  if (timeMs !== undefined) return { timeMs }
   const expected =
-    "an offset, earliest, latest, a relative time such as 90s or '1h ago', an ISO 8601 date, or @ and a Unix timestamp"
+    "an offset, earliest, latest, a relative time such as 90s or '1h ago', a time of day, an ISO 8601 date, or @ and a Unix timestamp"
   throw new UsageError(`--${option} ${text}: expected ${expected}`)
 }
 
@@ -41,12 +40,12 @@ export function parsePosition(option: string, text: string): Position {
 export const resemblesTimestamp = (offset: number): boolean => /^1\d{9}(\d{3})?$/.test(`${offset}`)
 
 /** @param isMilliseconds whether a ten-digit number means milliseconds too, instead of seconds */
-function parseTime(text: string, isMilliseconds: boolean): number | undefined {
+function parseTime(text: string, isMilliseconds: boolean, nowMs: number): number | undefined {
   if (/^\d{10}$/.test(text) && !isMilliseconds) return Number(text) * 1000
   if (/^\d{1,13}$/.test(text)) return Number(text)
   if (DATE.test(text)) return timestampMs(text)
   const agoMs = parseAge(text.replace(/^-/, ''))
-  return agoMs === undefined ? undefined : systemClock.now() - agoMs
+  return agoMs === undefined ? parseTimeOfDay(text, nowMs) : nowMs - agoMs
 }
 
 /** Splits the values of a repeatable option at commas, and removes the spaces around those. */

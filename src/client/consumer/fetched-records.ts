@@ -15,6 +15,7 @@ import { nextMessage } from '../../protocol/records/legacy/message.js'
 import { partitionName, type TopicPartition } from '../../protocol/topic-partition.js'
 import { AbortedTransactions } from './aborted-transactions.js'
 import type { FetchedPartition, FetchPosition } from './fetch.js'
+import { isInRange, mayBeInRange, type TimeRange } from './time-range.js'
 
 const NO_BYTES = Buffer.alloc(0)
 
@@ -67,12 +68,16 @@ export class FetchedRecords {
   /** The leader epoch of that batch, or -1. */
   leaderEpoch: number
 
-  /** @param endOffset the exclusive end of the iteration */
+  /**
+   * @param endOffset the exclusive end of the iteration
+   * @param times selects the records of the iteration by their timestamps
+   */
   constructor(
     private readonly position: FetchPosition,
     private readonly fetched: FetchedPartition,
     private readonly onDamage: OnDamage = failOnDamage,
     private readonly endOffset = Number.POSITIVE_INFINITY,
+    private readonly times?: TimeRange,
   ) {
     this.nextOffset = position.offset
     this.leaderEpoch = position.lastEpoch ?? -1
@@ -84,13 +89,16 @@ export class FetchedRecords {
 
   /** Yields the records that a consumer receives, without control and aborted batches. */
   *[Symbol.iterator](): Generator<readonly [batch: Buffer, at: number, record: LogRecord]> {
-    const { position, endOffset } = this
+    const { position, endOffset, times } = this
     for (const [batch, at, isAborted] of this.batches()) {
       if (isAborted || isControl(batch, at)) continue
+      // The header of a damaged batch, which has no epoch here, proves nothing.
+      if (times && this.leaderEpoch >= 0 && !mayBeInRange(times, batch, at)) continue
       try {
         for (const record of shownRecords(batch, at)) {
           if (record.offset >= endOffset) return
-          if (record.offset >= position.offset) yield [batch, at, record]
+          if (record.offset < position.offset) continue
+          if (times === undefined || isInRange(times, record.timestamp)) yield [batch, at, record]
         }
       } catch (cause) {
         if (!(cause instanceof KafkaError)) throw cause

@@ -12,6 +12,7 @@ import { namedError } from '../response-errors.js'
 import { isRetriablePartitionError } from '../retry.js'
 import { fetchPartitions, type Isolation, truncationOffset } from './fetch.js'
 import { FetchedRecords, type OffsetRange, type OnDamage } from './fetched-records.js'
+import type { TimeRange } from './time-range.js'
 
 /** The fetch size starts small, because the caller may need only a few records, and then grows. */
 const FIRST_FETCH_BYTES = 64 * 1024
@@ -21,6 +22,9 @@ const FETCH_GROWTH = 8
 const RECORDS_PER_PAUSE = 2000
 /** The decompressed bytes after which reading pauses, and yields to the event loop. */
 const BYTES_PER_SLICE = 4 * 1024 * 1024
+/** The limit on consecutive empty responses for offsets that the leader has, and the pause after each. */
+export const MAX_EMPTY_RESPONSES = 20
+export const EMPTY_BACKOFF_MS = 250
 /** The approximate size of a record's objects, in addition to its content. */
 export const RECORD_OVERHEAD_BYTES = 400
 
@@ -33,7 +37,11 @@ export interface ScanOptions {
   /** Defaults to `read_committed`. */
   readonly isolation?: Isolation | undefined
   /** Makes the scan fail if the topic is recreated or its log is truncated. */
-  readonly topicId?: string
+  readonly topicId?: string | undefined
+  /** Selects the visited records by their timestamps. */
+  readonly times?: TimeRange | undefined
+  /** Continues with `read_uncommitted` at the last stable offset. */
+  readonly passesOpenTransactions?: boolean
   readonly maxFetchBytes?: number
   /** Receives the offsets that were deleted before the scan reached them. */
   readonly onDeleted?: (range: OffsetRange) => void
@@ -51,6 +59,7 @@ export class PartitionScan {
   /** The leader epoch of the last batch read, or -1. */
   lastEpoch = -1
   #fetchBytes = FIRST_FETCH_BYTES
+  #isolation: Isolation
 
   constructor(
     private readonly brokers: Pick<Brokers, 'leader'>,
@@ -58,6 +67,7 @@ export class PartitionScan {
     private readonly options: ScanOptions = {},
   ) {
     this.offset = range.from
+    this.#isolation = options.isolation ?? 'read_committed'
   }
 
   /** Visits the records that a consumer receives. @returns false if the visitor has stopped the scan */
@@ -72,6 +82,8 @@ export class PartitionScan {
         await yielded
         await pause?.()
       }
+      // A time range can skip whole responses.
+      if (this.options.times) await budget.spend(fetched.bytes)
       await pause?.()
     }
     return true
@@ -99,12 +111,12 @@ export class PartitionScan {
     return this.brokers.leader(this.range.topic, this.range.partition, route)
   }
 
-  /** @returns undefined if the offset has moved past deleted records */
+  /** @returns undefined if the fetch must be repeated, as after deleted records */
   async #fetch(): Promise<FetchedRecords | undefined> {
     const { topic, partition, to } = this.range
-    const { isolation = 'read_committed', maxFetchBytes = MAX_FETCH_BYTES, topicId } = this.options
+    const { maxFetchBytes = MAX_FETCH_BYTES, topicId, onDamage, times } = this.options
     const position = { topic, topicId, partition, offset: this.offset, lastEpoch: this.lastEpoch }
-    const limits = { isolation, maxBytes: this.#fetchBytes }
+    const limits = { isolation: this.#isolation, maxBytes: this.#fetchBytes }
     const fetched = (await fetchPartitions(this.#leader, [position], limits))[0]!
     this.#fetchBytes = Math.min(this.#fetchBytes * FETCH_GROWTH, maxFetchBytes)
     if (fetched.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
@@ -114,7 +126,13 @@ export class PartitionScan {
     if (fetched.errorCode !== ErrorCode.NONE) throw this.#error(fetched.errorCode)
     const truncatedTo = truncationOffset(fetched, this.offset)
     if (truncatedTo !== undefined) throw new TruncationError(this.range, truncatedTo)
-    return new FetchedRecords(position, fetched, this.options.onDamage, to)
+    const isBlocked =
+      this.#isolation === 'read_committed' && fetched.lastStableOffset <= this.offset
+    if (isBlocked && this.options.passesOpenTransactions && this.offset < fetched.highWatermark) {
+      this.#isolation = 'read_uncommitted'
+      return undefined
+    }
+    return new FetchedRecords(position, fetched, onDamage, to, times)
   }
 
   async #skipDeleted(): Promise<void> {

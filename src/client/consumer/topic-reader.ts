@@ -14,11 +14,15 @@ import { type LedPartition, partitionsIn, type TopicMetadata } from '../metadata
 import { isRetriablePartitionError } from '../retry.js'
 import { fetchPartition, type Isolation, isolationLevelOf } from './fetch.js'
 import { type OffsetRange, type OnDamage, offsetsText } from './fetched-records.js'
-import { PartitionScan, type Pause, TruncationError, type Visit } from './partition-scan.js'
-
-/** The limit on consecutive empty responses for offsets that the leader has, and the pause after each. */
-const MAX_EMPTY_RESPONSES = 20
-const EMPTY_BACKOFF_MS = 250
+import {
+  EMPTY_BACKOFF_MS,
+  MAX_EMPTY_RESPONSES,
+  PartitionScan,
+  type Pause,
+  TruncationError,
+  type Visit,
+} from './partition-scan.js'
+import { type TimeRange, testedRange } from './time-range.js'
 
 export const deletionWarning = (range: OffsetRange): string =>
   `skipped ${offsetsText(range)}, which have been deleted`
@@ -28,6 +32,8 @@ export interface TopicReaderOptions {
   /** Undefined selects every partition. */
   readonly partition: number | undefined
   readonly isolation: Isolation
+  /** The caller resolves the start of this range to offsets. */
+  readonly times?: TimeRange
   readonly onDamage: OnDamage
   /** Receives a message for each range of offsets that a read omits. */
   readonly warn: (message: string) => void
@@ -107,6 +113,7 @@ export class TopicReader {
     const scan = new PartitionScan(this.brokers, range, {
       topicId: this.topicId,
       isolation,
+      times: testedRange(this.options.times),
       onDamage,
       onDeleted: (deleted) => warn(deletionWarning(deleted)),
     })

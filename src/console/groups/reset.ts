@@ -1,19 +1,22 @@
 import type { Admin } from '../../admin/admin.js'
-import { type Position, resolvePosition } from '../../admin/position.js'
+import { type Position, previewPosition, searchWarning } from '../../admin/position.js'
 import type { CommittedOffset } from '../../admin/views.js'
 import type { Brokers } from '../../client/brokers.js'
 import { partitionsOf } from '../../client/metadata.js'
 import { committedOffsets, describeGroup } from '../../observe/inspect/groups.js'
-import { offsetsAt, partitionIndexes } from '../../observe/inspect/offsets.js'
+import { partitionIndexes, partitionOffsets } from '../../observe/inspect/offsets.js'
 import { shareOffsets } from '../../observe/inspect/share-groups.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import { partitionName, type TopicPartition } from '../../protocol/topic-partition.js'
+import type { TopicPartition } from '../../protocol/topic-partition.js'
 
 /** The offset change for one partition. */
 export interface ResetStep extends TopicPartition {
   /** Null if no offset is committed. */
   readonly from: number | null
   readonly to: number
+  /** The timestamp of the record that the group reads next; null if there is none. */
+  readonly timestampMs: number | null
+  readonly warning?: string
 }
 
 /**
@@ -35,16 +38,28 @@ export async function planReset(
     partitions ?? partitionsOf(brokers, topic),
   ])
   const places = partitionIndexes(selected.map((partition) => ({ topic, partition })))
-  const offsets = await resolvePosition(target, (time) => offsetsAt(brokers, places, time))
-  return places.get(topic)!.map((partition) => {
-    const to = offsets.get(partitionName({ topic, partition }))
-    if (to === undefined) {
+  const offsets = await partitionOffsets(brokers, places)
+  const steps: ResetStep[] = []
+  for (const partition of places.get(topic)!) {
+    const known = offsets.get(topic, partition)
+    if (known === undefined) {
       const message = `Partition ${topic}-${partition} does not exist or has no leader`
       throw new KafkaError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, message)
     }
+    const bounds = { topic, partition, from: known.logStartOffset, to: known.highWatermark }
+    const found = await previewPosition(brokers, bounds, target)
+    const warning = searchWarning(bounds, found)
     const current = committed.find((each) => each.topic === topic && each.partition === partition)
-    return { topic, partition, from: current?.offset ?? null, to }
-  })
+    steps.push({
+      topic,
+      partition,
+      from: current?.offset ?? null,
+      to: found.offset,
+      timestampMs: found.timestampMs ?? null,
+      ...(warning && { warning }),
+    })
+  }
+  return steps
 }
 
 /** Returns the committed offsets, or the start offsets of a share group. */

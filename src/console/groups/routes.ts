@@ -148,7 +148,7 @@ function resetRoute(path: string, applies: boolean): Route<ConsoleContext> {
         earliest: FIRST,
         latest: END,
         offset: { offset },
-        time: { timestampMs: BigInt(Math.trunc(timestampMs)) },
+        time: { timeMs: Math.trunc(timestampMs) },
       } satisfies Record<typeof to, Position>
       const brokers = context.brokers()
       const groupId = params.groupId!

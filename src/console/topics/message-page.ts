@@ -1,5 +1,6 @@
 import type { Brokers } from '../../client/brokers.js'
 import type { Clock } from '../../env/time/clock.js'
+import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import { isControl } from '../../protocol/records/index.js'
 import { contentBytes } from '../../protocol/records/record.js'
 import type { FindObstacle } from '../../record-io/display/filter-obstacle.js'
@@ -15,9 +16,9 @@ import {
   type UntestedRecords,
 } from '../../record-io/display/untested-records.js'
 import type { PartitionReader, ReadPart } from './partition-reader.js'
-import { type Offsets, offsetsOf, type Position, readable } from './positions.js'
+import { type Limits, type Offsets, offsetsOf, type Position, readable } from './positions.js'
 
-export interface PageQuery {
+export interface PageQuery extends Limits {
   readonly topic: string
   /** Partitions to read. */
   readonly partitions: readonly number[]
@@ -32,8 +33,6 @@ export interface PageQuery {
   readonly decode?: (records: readonly RecordData[]) => Promise<readonly DecodedParts[]>
   /** Tests whether a record needs no decoding. */
   readonly isPlain?: (record: RecordData) => boolean
-  /** Hides the records before these offsets. */
-  readonly floor?: Offsets | undefined
   /** Whether to include transaction markers. */
   readonly withControl?: boolean | undefined
 }
@@ -99,7 +98,7 @@ export async function messagePage<R extends Row>(
   rowOf: (stored: StoredRecord) => R,
   budget = PAGE_BUDGET,
 ): Promise<MessagePage<R>> {
-  const found = await readable(brokers, query.topic, query.partitions, query.floor)
+  const found = await readable(brokers, query.topic, query.partitions, query)
   const from = await offsetsOf(brokers, found, query.at)
   const { readers } = found
   const share = Math.ceil(budget.bytes / readers.length)
@@ -139,6 +138,13 @@ export async function messagePage<R extends Row>(
     looked: { records: sum((part) => part.records), bytes: sum((part) => part.bytes) },
     ...(untested.length > 0 && { untested: summarizeUntested(untested) }),
   }
+}
+
+/** @throws KafkaError if a page lacks one of the selected partitions */
+export function requireLeaders({ topic, partitions }: PageQuery, { ends }: MessagePage<Row>): void {
+  const offline = partitions.find((each) => ends[each] === undefined)
+  if (offline === undefined) return
+  throw new KafkaError(ErrorCode.LEADER_NOT_AVAILABLE, `${topic}-${offline} has no leader`)
 }
 
 /**
@@ -307,7 +313,7 @@ class PartitionScan<R extends Row> {
   #candidate(stored: StoredRecord): Candidate<R> {
     const { offset, timestamp: timestampMs } = stored.record
     const bytes = contentBytes(stored.record)
-    if (this.query.filter === undefined) {
+    if (this.query.filter === undefined && this.query.times?.untilMs === undefined) {
       return { offset, timestampMs, bytes, row: () => this.rowOf(stored) }
     }
     // Convert now: a few lazy matches would retain the buffers of all scanned records.

@@ -5,6 +5,7 @@ import {
   type OnDamage,
 } from '../../client/consumer/fetched-records.js'
 import { PartitionScan } from '../../client/consumer/partition-scan.js'
+import { isInRange, mayBeInRange, type TimeRange } from '../../client/consumer/time-range.js'
 import { monotonicMs } from '../../env/time/machine-time.js'
 import { SLICE_MS, yieldToEventLoop } from '../../env/time/scheduler.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
@@ -65,6 +66,8 @@ export class PartitionReader {
     private readonly topic: string,
     readonly partition: number,
     readonly bounds: PartitionBounds,
+    /** Selects the visited records by their timestamps. */
+    readonly times: TimeRange = {},
   ) {}
 
   /**
@@ -85,11 +88,12 @@ export class PartitionReader {
     for await (const [batch, at, isAborted] of this.#batches(from, to)) {
       const transaction = await this.#stateOf(batch, at, isAborted)
       let expandedBytes = 0
-      for (const record of this.#records(batch, at)) {
+      for (const record of mayBeInRange(this.times, batch, at) ? this.#records(batch, at) : []) {
         expandedBytes += contentBytes(record)
         if (monotonicMs() > this.#sliceEndMs) await this.#endSlice()
         if (record.offset < from) continue
         if (record.offset >= to) return { reached: to, bytes }
+        if (!isInRange(this.times, record.timestamp)) continue
         const { partition } = this
         const continues = visit({ partition, batch, at, record, transaction })
         if (continues === true || (await continues)) continue

@@ -1,16 +1,25 @@
+import { partitionsOf } from '../../client/metadata.js'
 import { systemClock } from '../../env/time/clock.js'
 import { badRequest } from '../../http/http-error.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import type { StoredRecord } from '../../record-io/display/message-row.js'
 import {
   mergeUntested,
   NO_UNTESTED,
   untestedWarnings,
 } from '../../record-io/display/untested-records.js'
+import type { RecordSeed } from '../../record-io/values/record-seed.js'
+import { originOf } from '../../record-io/write/dead-letter-headers.js'
 import { IdempotentProducer } from '../../record-io/write/idempotent-producer.js'
-import { RecordResend, type TopicCount } from '../../record-io/write/record-resend.js'
+import { prepareRecord } from '../../record-io/write/produce-records.js'
+import { RecordResend } from '../../record-io/write/record-resend.js'
+import {
+  fixedPartition,
+  partitionWarnings,
+  retryWarnings,
+  type TopicCount,
+} from '../../record-io/write/resend-rules.js'
 import type { ConsoleContext } from '../context.js'
-import { messagePage, type PageQuery } from './message-page.js'
+import { messagePage, type PageQuery, requireLeaders } from './message-page.js'
 import type { Offsets } from './positions.js'
 
 /** The summary of a selection, shown for confirmation. */
@@ -27,6 +36,12 @@ export interface ResendPreview {
 export interface ResendResult {
   /** Absent if warnings prevented the write. */
   readonly resent?: readonly TopicCount[]
+  readonly warnings: readonly string[]
+}
+
+export interface EditedPlan {
+  /** Absent if any partition will do. */
+  readonly partition: number | undefined
   readonly warnings: readonly string[]
 }
 
@@ -62,17 +77,14 @@ export async function selectForResend(
 ): Promise<ResendSelection> {
   const { topic, partitions } = query
   const records = new RecordResend(topic)
-  let { at } = query
+  let { at, starts } = query
   let limits = until
   let uncommitted = 0
   let untested = NO_UNTESTED
   for (;;) {
-    const page = await messagePage(context.brokers(), systemClock, { ...query, at }, rowOf)
+    const page = await messagePage(context.brokers(), systemClock, { ...query, at, starts }, rowOf)
     if (signal.aborted) throw badRequest('The request was cancelled')
-    const offline = partitions.find((each) => page.ends[each] === undefined)
-    if (offline !== undefined) {
-      throw new KafkaError(ErrorCode.LEADER_NOT_AVAILABLE, `${topic}-${offline} has no leader`)
-    }
+    requireLeaders(query, page)
     limits ??= page.ends
     untested = mergeUntested(untested, page.untested)
     const endOf = (partition: number): number =>
@@ -88,6 +100,7 @@ export async function selectForResend(
       return { records, preview: { count, uncommitted, origins, until: limits, warnings } }
     }
     at = { offsets: page.after }
+    starts = page.starts
   }
 }
 
@@ -111,4 +124,21 @@ export async function resendConfirmed(
     (token) => `enter the resume token ${token}`,
   )
   return { resent: targets, warnings }
+}
+
+/** Applies the rules of a resend to an edited record, unless it has a partition. @throws TypeError, KafkaError */
+export async function planEdited(
+  context: ConsoleContext,
+  topic: string,
+  seed: RecordSeed,
+  isKeyEdited: boolean,
+): Promise<EditedPlan> {
+  const record = prepareRecord('records[0]', seed)
+  const resent = { record, origin: originOf(record.headers) }
+  const warnings = retryWarnings([resent])
+  if (record.partition !== undefined) return { partition: record.partition, warnings }
+  const { length: partitions } = await partitionsOf(context.brokers(), topic)
+  // The original partition says nothing about another key.
+  const moved = isKeyEdited ? [] : partitionWarnings([resent], new Map([[topic, { partitions }]]))
+  return { partition: fixedPartition(resent, topic, partitions), warnings: [...moved, ...warnings] }
 }

@@ -45,11 +45,12 @@ import {
   messagePage,
   type PageQuery,
   type Row,
+  requireLeaders,
   startOfLast,
 } from './message-page.js'
 import { readable } from './positions.js'
 import { recordStates } from './record-states.js'
-import { resendConfirmed, selectForResend } from './resend.js'
+import { planEdited, resendConfirmed, selectForResend } from './resend.js'
 import { DESERIALIZERS, type Deserializers } from './standard-deserializers.js'
 import { topicDetail, topicsOverview } from './topic-views.js'
 
@@ -64,8 +65,8 @@ const DETAIL_BYTES = 256 * 1024
 /** Budget for one export response. The last record may exceed it. */
 const EXPORT_BUDGET = { bytes: 4 * 1024 * 1024, ms: 2000 }
 const MAX_EXPORTED = 10_000
-const UNCOMMITTED_WARNING =
-  'The file includes records of aborted or open transactions. To export only committed records, use samsa export'
+const OPEN_WARNING =
+  'The file omits the records of open transactions. Export again when they have ended'
 
 const Offsets = mapOf(integer(undefined, 0))
 const Position = either(
@@ -74,7 +75,7 @@ const Position = either(
     object({ edge: oneOf(['oldest', 'newest']) }),
     either(
       object({ offset: integer(undefined, 0) }),
-      either(object({ timeMs: integer(undefined, 0) }), object({ part: number() })),
+      either(object({ timeMs: integer() }), object({ part: number() })),
     ),
   ),
 )
@@ -85,6 +86,9 @@ const Selection = {
   partitions: list(integer(undefined, 0)),
   /** Hides the records before these offsets. */
   floor: Offsets,
+  times: object({}, { fromMs: integer(), untilMs: integer() }),
+  /** The start offsets of an earlier page of this selection. */
+  starts: Offsets,
   conditions: list(
     object({ place: oneOf(PLACES), operator: oneOf(OPERATORS) }, { name: text(), text: text() }),
   ),
@@ -261,6 +265,18 @@ const recordRoutes = (): readonly Route<ConsoleContext>[] => [
         return produced(context, params.topic!, records as readonly RecordSeed[])
       }),
   }),
+  // Returns the partition and the warnings that Resend would have for an edited record.
+  route({
+    method: 'POST',
+    path: '/topics/{topic}/edited-record',
+    body: object({ records: list(anyObject()), isKeyEdited: flag() }),
+    parseJson: parseWithRecords,
+    handle: ({ context, params, body: { records, isKeyEdited } }) =>
+      withBadRequestErrors(() => {
+        checkRecord('records[0]', records[0])
+        return planEdited(context, params.topic!, records[0] as RecordSeed, isKeyEdited)
+      }),
+  }),
   route({
     method: 'POST',
     path: '/topics/{topic}/record-states',
@@ -291,21 +307,22 @@ const recordRoutes = (): readonly Route<ConsoleContext>[] => [
       const rowOf = (stored: StoredRecord) => ({
         offset: stored.record.offset,
         timestampMs: stored.record.timestamp,
-        isUncommitted: stored.transaction === 'aborted' || stored.transaction === 'open',
         stored,
       })
       const page = await messagePage(brokers, systemClock, query, rowOf, EXPORT_BUDGET)
       if ('edge' in body.at) await query.checkFilter()
-      const { rows, after, ends, looked, untested } = page
+      const { rows, after, starts, ends, looked, untested } = page
+      requireLeaders(query, page)
       const collector = new SchemaCollector(context.schemas, query.topic)
       const { length: partitionCount } = await partitionsOf(brokers, query.topic)
-      const records = rows.map(({ stored }) => stored)
+      const all = rows.map(({ stored }) => stored)
+      const records = all.filter(({ transaction = 'committed' }) => transaction === 'committed')
       requireHeapForExport(query.topic, records)
       const exported = await new WorkBudget(MAX_ROWS).map(records, exportedLine)
       const lines = await exportText(exported, collector, partitionCount)
       const { warnings } = collector
-      if (rows.some(({ isUncommitted }) => isUncommitted)) warnings.push(UNCOMMITTED_WARNING)
-      return { lines, count: rows.length, after, ends, looked, warnings, untested }
+      if (all.some(({ transaction }) => transaction === 'open')) warnings.push(OPEN_WARNING)
+      return { lines, count: records.length, after, starts, ends, looked, warnings, untested }
     },
   }),
 ]

@@ -81,7 +81,7 @@ export interface TopicDetail extends Omit<TopicOverview, 'partitions'> {
 /**
  * Lists up to {@link MAX_TOPICS} topics, or `all` of them, sorted by name.
  *
- * @param search substring of the topic names to include
+ * @param search substring of the topic names to include, or a pattern for whole names with `*` and `?`
  */
 export async function topicsOverview(
   brokers: Brokers,
@@ -92,7 +92,7 @@ export async function topicsOverview(
   const { topics } = await fetchMetadata(brokers)
   const wanted = search.toLowerCase()
   const found = topics
-    .filter(({ name }) => name!.toLowerCase().includes(wanted))
+    .filter(({ name }) => matchesSearch(name!.toLowerCase(), wanted))
     .sort((a, b) => Number(a.isInternal) - Number(b.isInternal) || (a.name! < b.name! ? -1 : 1))
   const shown = await describeRows(found, { limit: MAX_TOPICS, all }, (some) =>
     detailsOf(brokers, some, findReassignments),
@@ -101,6 +101,20 @@ export async function topicsOverview(
     total: found.length,
     topics: shown.map(({ partitions, ...topic }) => ({ ...topic, partitions: partitions.length })),
   }
+}
+
+/** Topic names cannot contain `*` or `?`. A regular expression could backtrack for too long. */
+function matchesSearch(name: string, search: string): boolean {
+  if (!/[*?]/.test(search)) return name.includes(search)
+  let [at, next] = [0, 0]
+  let retry: { at: number; readonly next: number } | undefined
+  while (at < name.length) {
+    if (search[next] === '*') retry = { at, next: ++next }
+    else if (search[next] === '?' || search[next] === name[at]) [at, next] = [at + 1, next + 1]
+    else if (retry !== undefined) [at, next] = [++retry.at, retry.next]
+    else return false
+  }
+  return /^\**$/.test(search.slice(next))
 }
 
 /** @throws KafkaError */

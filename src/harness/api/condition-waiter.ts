@@ -30,6 +30,7 @@ import type {
   GroupExpectation,
   WaitOptions,
 } from './expectations.js'
+import { withNumericTimes } from './query-times.js'
 import type { TestGroup, TestShareGroup } from './test-groups.js'
 import type { TestTopic } from './test-topic.js'
 
@@ -128,7 +129,7 @@ export class ConditionWaiter {
     const view = this.#options.topic(topic)
     const what = `${counted(n, 'message')} in ${topic}`
     this.checkOptions('waitForMessages', options, RECORD_QUERY)
-    const { timeoutMs, signal, ...query } = options
+    const { timeoutMs, signal, ...query } = withNumericTimes(options)
     return this.until(what, options, async (isLast) => {
       const missing = this.missing(topic, query.partition)
       if (missing !== undefined) return pending(missing)

@@ -12,6 +12,7 @@ import { IncompleteResultError } from '../checks/incomplete-result-error.js'
 import { RECORD_QUERY, type UsageChecks } from '../checks/usage-checks.js'
 import { SeedLoader } from '../seed/seed-loader.js'
 import { SCHEMAS_TOPIC } from '../snapshot/shift-offsets.js'
+import { withNumericTimes } from './query-times.js'
 import type { TestedTopic, TopicSchemas } from './running-broker.js'
 
 /** Limit on the records of a query without `max`, so that they fit in the heap. */
@@ -47,8 +48,9 @@ export class TestTopic extends InspectedTopic implements TestedTopic {
     objectAt('schemas', options.schemas, ['keySchema', 'valueSchema'])
   }
 
-  override async records(query: RecordQuery = {}): Promise<readonly RecordView[]> {
-    await this.#check('records', query)
+  override async records(given: RecordQuery = {}): Promise<readonly RecordView[]> {
+    await this.#check('records', given)
+    const query = withNumericTimes(given)
     const mayExceed = query.max === undefined && this.offsetCount(query) > MAX_RECORDS
     if (mayExceed && (await super.count({ ...query, max: MAX_RECORDS + 1 })) > MAX_RECORDS) {
       throw new IncompleteResultError(
@@ -61,7 +63,7 @@ export class TestTopic extends InspectedTopic implements TestedTopic {
 
   override async count(query: RecordQuery = {}): Promise<number> {
     await this.#check('count', query)
-    return super.count(query)
+    return super.count(withNumericTimes(query))
   }
 
   /** Returns an upper bound on the record count. Transactions and compaction can leave fewer records. */

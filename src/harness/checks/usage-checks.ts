@@ -14,6 +14,8 @@ export const WAIT_OPTIONS: OptionRules = { timeoutMs: true, signal: true }
 export const RECORD_QUERY: OptionRules = {
   partition: true,
   from: true,
+  fromTime: true,
+  untilTime: true,
   max: true,
   isolation: ['read_committed', 'read_uncommitted'],
   decode: true,

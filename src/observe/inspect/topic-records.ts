@@ -1,6 +1,8 @@
 import type { PartitionView, RecordQuery, RecordView } from '../../admin/views.js'
 import type { Brokers } from '../../client/brokers.js'
 import { PartitionScan, RECORD_OVERHEAD_BYTES } from '../../client/consumer/partition-scan.js'
+import { findTime } from '../../client/consumer/record-search.js'
+import { testedRange } from '../../client/consumer/time-range.js'
 import { heapLimitBytes } from '../../env/process/heap.js'
 import type { Clock } from '../../env/time/clock.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
@@ -17,6 +19,12 @@ const HEAP_LIMIT = Symbol.for('samsa.heapLimit')
 /** Limits a query's result to a share of the heap, so that a request cannot abort the broker. */
 export function withHeapLimit<Q extends RecordQuery>(query: Q): Q {
   return { ...query, [HEAP_LIMIT]: true }
+}
+
+/** A query whose times are in ms since the Unix epoch. */
+export interface NumericQuery extends RecordQuery {
+  readonly fromTime?: number | undefined
+  readonly untilTime?: number | undefined
 }
 
 /** A topic whose partition offsets are available locally or by request. */
@@ -38,7 +46,7 @@ export class TopicRecords {
   ) {}
 
   /** Returns records sorted by partition and offset. */
-  async all(query: RecordQuery = {}): Promise<readonly RecordView[]> {
+  async all(query: NumericQuery = {}): Promise<readonly RecordView[]> {
     const { name } = this.topic
     const found: RecordView[] = []
     const maxBytes =
@@ -52,13 +60,13 @@ export class TopicRecords {
     return found
   }
 
-  async count(query: RecordQuery = {}): Promise<number> {
+  async count(query: NumericQuery = {}): Promise<number> {
     let count = 0
     await this.#visit(query, () => count++)
     return count
   }
 
-  async #visit(query: RecordQuery, visit: Visit): Promise<void> {
+  async #visit(query: NumericQuery, visit: Visit): Promise<void> {
     const all = await this.topic.partitions()
     const views = all.filter(({ partition }) => partition === (query.partition ?? partition))
     const isUnstable = views.some((view) => view.lastStableOffset < view.highWatermark)
@@ -72,14 +80,18 @@ export class TopicRecords {
    * Reads up to the high watermark. For `read_committed`, the broker stops at the last stable
    * offset.
    */
-  async #visitPartition(view: PartitionView, query: RecordQuery, visit: Visit): Promise<void> {
-    const { max = Number.POSITIVE_INFINITY } = query
+  async #visitPartition(view: PartitionView, query: NumericQuery, visit: Visit): Promise<void> {
+    const { max = Number.POSITIVE_INFINITY, isolation, fromTime, untilTime } = query
     if (max <= 0) return
     const { partition, logStartOffset, highWatermark: to } = view
-    const from = Math.max(query.from ?? 0, logStartOffset)
-    const range = { topic: this.topic.name, partition, from, to }
+    const brokers = this.brokers()
+    const bounds = { topic: this.topic.name, partition, from: logStartOffset, to }
+    const first =
+      fromTime === undefined ? undefined : await findTime(brokers, bounds, fromTime, { isolation })
+    const range = { ...bounds, from: Math.max(query.from ?? 0, first?.offset ?? logStartOffset) }
+    const times = testedRange({ fromMs: fromTime, untilMs: untilTime })
     let left = max
-    await new PartitionScan(this.brokers(), range, { isolation: query.isolation }).read((...at) => {
+    await new PartitionScan(brokers, range, { isolation, times }).read((...at) => {
       visit(partition, ...at)
       return --left > 0
     })

@@ -1,8 +1,8 @@
-import type { PartitionView, RecordQuery, RecordView, TopicView } from '../../admin/views.js'
+import type { PartitionView, RecordView, TopicView } from '../../admin/views.js'
 import type { Clock } from '../../env/time/clock.js'
 import type { LocalBrokers } from '../local-broker.js'
 import { leaderState } from './leader-state.js'
-import { TopicRecords } from './topic-records.js'
+import { type NumericQuery, TopicRecords } from './topic-records.js'
 
 /** A topic on the brokers in this process. */
 export class InspectedTopic implements TopicView {
@@ -46,11 +46,11 @@ export class InspectedTopic implements TopicView {
     })
   }
 
-  records(query?: RecordQuery): Promise<readonly RecordView[]> {
+  records(query?: NumericQuery): Promise<readonly RecordView[]> {
     return this.#records.all(query)
   }
 
-  count(query?: RecordQuery): Promise<number> {
+  count(query?: NumericQuery): Promise<number> {
     return this.#records.count(query)
   }
 

@@ -1,9 +1,9 @@
 import type { Brokers } from '../../client/brokers.js'
+import type { TimeRange } from '../../client/consumer/time-range.js'
 import { knownTopic } from '../../client/metadata.js'
-import { partitionForKey } from '../../client/partitioner.js'
 import { groupBy } from '../../util/group-by.js'
 import type { SourceRecord } from '../read/record-source.js'
-import { ATTEMPTS_HEADER, type Origin, originOf } from './dead-letter-headers.js'
+import { type Origin, originOf } from './dead-letter-headers.js'
 import type { IdempotentProducer } from './idempotent-producer.js'
 import { readOriginals } from './original-records.js'
 import {
@@ -14,6 +14,13 @@ import {
 } from './produce-records.js'
 import { describeTarget, type ImportTopic, RecordImport, type SendBatch } from './record-import.js'
 import { RejectedRecordError } from './record-summary.js'
+import {
+  countByTopic,
+  fixedPartition,
+  partitionWarnings,
+  retryWarnings,
+  type TopicCount,
+} from './resend-rules.js'
 import {
   requireSameSource,
   type SelectedRange,
@@ -28,11 +35,6 @@ import { type ResumeAdvice, WriteProgress } from './write-progress.js'
 /** The selection is held in memory, so that exactly the checked records are written. */
 const MAX_RECORDS = 100_000
 const MAX_MIB = 256
-
-export interface TopicCount {
-  readonly topic: string
-  readonly count: number
-}
 
 /** Records that have passed the checks of their target topics. */
 export interface ResendPlan {
@@ -49,6 +51,8 @@ export interface ResendOptions extends ValidationOptions {
   readonly resume: string | undefined
   /** Whether the same options could later select other offsets, so that a token must list these. */
   readonly canSelectionMove?: boolean
+  /** The range against which the records were tested, for the token. */
+  readonly times?: TimeRange | undefined
   readonly nowMs: () => number
 }
 
@@ -126,7 +130,7 @@ export class RecordResend {
    * @throws TypeError if a record has no target, KafkaError if a topic is missing or would reject a record
    */
   async plan(options: ResendOptions): Promise<ResendPlan> {
-    const { brokers, to, nowMs } = options
+    const { brokers, to, times, nowMs } = options
     const resume = withoutSource(options.resume)
     const selection = selectionOf(options.resume)
     if (selection?.isFixed) this.#retainOnly(selection.ranges)
@@ -141,7 +145,7 @@ export class RecordResend {
     requireSameSource(options.resume, topicId)
     // A resend to its own source would select its copies in the next attempt.
     const isFixed = options.canSelectionMove || topics.has(this.sourceTopic)
-    const source = sourceSuffix(topicId, selection ?? { ranges: this.#ranges, isFixed })
+    const source = sourceSuffix(topicId, selection ?? { ranges: this.#ranges, isFixed, times })
     const restoreWarnings = await this.#restoreOriginals(brokers, to)
     const routed = this.#selected.map((selected) => {
       const topic = to ?? selected.origin!.topic
@@ -159,7 +163,7 @@ export class RecordResend {
     const warnings = [
       ...restoreWarnings,
       ...(await this.#check(input, topics, options)),
-      ...this.#partitionWarnings(topics),
+      ...partitionWarnings(this.#selected, topics),
       ...retryWarnings(records),
     ]
     const write: ResendPlan['write'] = async (producer, advise, guard) => {
@@ -235,21 +239,6 @@ export class RecordResend {
     }
     return warnings
   }
-
-  /** Reports the records that return to their original topic, but to another partition. */
-  #partitionWarnings(topics: ReadonlyMap<string, ImportTopic>): string[] {
-    const moved: Origin[] = []
-    for (const { record, origin } of this.#selected) {
-      if (record.key === null || origin?.partition === undefined) continue
-      const target = topics.get(origin.topic)
-      if (target === undefined) continue
-      if (partitionForKey(record.key, target.partitions) !== origin.partition) moved.push(origin)
-    }
-    return countByTopic(moved).map(
-      ({ topic, count }) =>
-        `For ${count} of the records, the Java client's key hash selects a different partition of ${topic} than the original one. Their producer may use another partitioner, as librdkafka does by default`,
-    )
-  }
 }
 
 const limitError = (): TypeError =>
@@ -257,37 +246,8 @@ const limitError = (): TypeError =>
     `the selection exceeds the limit of ${MAX_RECORDS} records or ${MAX_MIB} MiB: select fewer records, or use samsa export and samsa import --partition-by-key`,
   )
 
-/** Returns a record's target partition, or undefined if there is a choice. */
-function fixedPartition(
-  { record, origin }: SelectedRecord,
-  topic: string,
-  partitions: number,
-): number | undefined {
-  if (partitions === 1) return 0
-  if (record.key !== null) return partitionForKey(record.key, partitions)
-  // Without a key, only the original partition retains a record's order.
-  const original = origin?.topic === topic ? (origin.partition ?? -1) : -1
-  return original >= 0 && original < partitions ? original : undefined
-}
-
-function retryWarnings(records: readonly SourceRecord[]): string[] {
-  const { length } = records.filter(({ record }) =>
-    record.headers.some(({ key }) => key === ATTEMPTS_HEADER),
-  )
-  if (length === 0) return []
-  return [
-    `For ${length} of the records, the header ${ATTEMPTS_HEADER} still counts the earlier attempts, so Spring may not retry them after another failure`,
-  ]
-}
-
 /** A record for which the caller must specify the target topic. */
 export class NoOriginError extends TypeError {}
 
 /** Copies bytes, so that they do not retain their whole fetch response. */
 const copyOf = (bytes: Buffer | null): Buffer | null => bytes && Buffer.from(bytes)
-
-function countByTopic(origins: readonly { readonly topic: string }[]): TopicCount[] {
-  const counts = new Map<string, number>()
-  for (const { topic } of origins) counts.set(topic, (counts.get(topic) ?? 0) + 1)
-  return [...counts].map(([topic, count]) => ({ topic, count }))
-}

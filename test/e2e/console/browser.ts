@@ -43,9 +43,9 @@ export async function openPage(t: Test, controlUrl: string, path = ''): Promise<
 }
 
 /** Opens an empty tab. */
-export async function newPage(t: Test): Promise<Page> {
+export async function newPage(t: Test, timezoneId?: string): Promise<Page> {
   browser ??= chromium.launch({ executablePath: EXECUTABLE, args: ARGS })
-  const context = await (await browser).newContext({ viewport: SIZE })
+  const context = await (await browser).newContext({ viewport: SIZE, timezoneId })
   t.teardown(() => context.close())
   const page = await context.newPage()
   page.setDefaultTimeout(TIMEOUT_MS)

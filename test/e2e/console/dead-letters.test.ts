@@ -43,7 +43,44 @@ t.test('resends a linked dead letter to its original topic, unchanged or edited'
   await click(page, 'Use the original topic, orders')
   await screenshot(page, 'resend-edited')
   await page.getByRole('dialog').getByRole('button', { name: 'Produce', exact: true }).click()
+  await page.getByText(/different partition of orders/).waitFor()
+  await screenshot(page, 'edited-warning')
+  await click(page, 'Produce anyway')
   await page.getByRole('article', { name: 'Record 2 of partition 2' }).waitFor()
+})
+
+t.test('an edited key selects its partition, unless the user has chosen one', async (t) => {
+  await using broker = await startBroker({ controlPort: 0, seed: { topics } })
+  await broker.topic('orders').produce({ partition: 0, key: 'a', value: 'x' })
+  const page = await openPage(t, broker.controlUrl!)
+  const resend = async (key: string, partition?: string) => {
+    await page.goto(`${broker.controlUrl}/console/#/topics/orders?record=0-0`)
+    await page.reload()
+    await click(page, 'Edit and resend')
+    const dialog = page.getByRole('dialog')
+    if (partition) await dialog.getByLabel('Partition').selectOption(partition)
+    await dialog.getByLabel('Key', { exact: true }).fill(key)
+    await dialog.getByRole('button', { name: 'Produce', exact: true }).click()
+    await dialog.waitFor({ state: 'detached' })
+  }
+  await resend('a')
+  await resend('d3')
+  await resend('d3', 'Partition 1')
+  const records = await broker.topic('orders').records()
+  t.strictSame(
+    records.map(({ key, partition }) => `${key} ${partition}`),
+    ['a 0', 'a 0', 'd3 1', 'd3 2'],
+  )
+})
+
+t.test('an edited dead letter without a key returns to its partition', async (t) => {
+  await using broker = await startBroker({ controlPort: 0, seed: { topics } })
+  await send(broker, 'dlt', [{ value: 'x', headers: springHeaders('orders', 2) }])
+  const page = await openPage(t, broker.controlUrl!, 'topics/dlt?record=0-0')
+  await click(page, 'Edit and resend')
+  await click(page, 'Use the original topic, orders')
+  await page.getByRole('dialog').getByRole('button', { name: 'Produce', exact: true }).click()
+  t.equal((await broker.waitForMessages('orders'))[0]!.partition, 2)
 })
 
 t.test('a stack trace in a header keeps its lines', async (t) => {

@@ -12,6 +12,7 @@ import { apiName } from '../../../src/protocol/api-keys.js'
 import { FAST_FAILOVER_CONFIG } from '../../support/cluster/node-config.js'
 import { ProcessClock } from '../../support/process-clock.js'
 import { VirtualWorld } from '../../support/virtual-world.js'
+import { Variation } from './variation.js'
 
 export const BROKER_IDS = [1, 2, 3]
 export const BOOTSTRAP = BROKER_IDS.map((id) => `node-${id}:9092`).join()
@@ -55,6 +56,7 @@ export class CommandCluster {
   readonly admin = new Admin(() => this.operator)
   /** The steps of the run, for the report of a failure. */
   readonly trace: string[] = []
+  variation = new Variation(undefined)
   operator!: ClusterClient
   /** Whether commands have only the permissions of {@link COMMAND_PRINCIPAL}. */
   restrictsCommands = false

@@ -12,6 +12,7 @@ import {
 import { FetchRequest, FetchResponse } from '../../../src/protocol/schema/fetch.js'
 import { IdempotentProducer } from '../../../src/record-io/write/idempotent-producer.js'
 import type { CommandCluster } from './cluster.js'
+import { EVENT_TIMES, type EventTimes } from './event-times.js'
 
 export interface LoggedRecord {
   readonly partition: number
@@ -35,6 +36,8 @@ export interface TopicShape {
   readonly replicas: number
   readonly valueBytes: number
   readonly hasKeys: boolean
+  /** The timestamps that the producer sets (default: recent). */
+  readonly times?: EventTimes
   readonly configs?: Record<string, string>
 }
 
@@ -59,7 +62,12 @@ export class ModelTopic {
 
   async create(): Promise<void> {
     const { cluster, name, shape } = this
-    const defaults = { 'min.insync.replicas': shape.replicas > 1 ? '2' : '1', 'segment.ms': '1' }
+    const defaults = {
+      'min.insync.replicas': shape.replicas > 1 ? '2' : '1',
+      'segment.ms': '1',
+      'retention.ms': '-1',
+      'message.timestamp.after.max.ms': `${Number.MAX_SAFE_INTEGER}`,
+    }
     const configs = new Map(Object.entries({ ...defaults, ...shape.configs }))
     const topic = { name, partitions: shape.partitions, replicationFactor: shape.replicas, configs }
     await cluster.persist(async () => {
@@ -99,7 +107,7 @@ export class ModelTopic {
     }
   }
 
-  /** Writes one batch. Timestamps increase with every record. */
+  /** Writes one batch. */
   async append(partition: number, count: number, outcome: Outcome = 'plain'): Promise<void> {
     const { cluster, name, generation } = this
     const { operator } = cluster
@@ -110,7 +118,7 @@ export class ModelTopic {
       transaction ?? (await cluster.persist(() => IdempotentProducer.create(cluster.admin)))
     const records = Array.from({ length: count }, () => ({
       ...this.nextRecord(),
-      timestamp: cluster.world.clock.startMs - 60_000 + this.#count,
+      timestamp: EVENT_TIMES[this.shape.times ?? 'recent'](cluster, this.#count),
     }))
     const batch = buildBatch({
       ...producer.identify(name, partition, count),
@@ -121,15 +129,17 @@ export class ModelTopic {
         timestamp,
       })),
     })
-    const baseOffset = await cluster.persist(async () => {
+    const { baseOffset, logAppendTimeMs } = await cluster.persist(async () => {
       const options = { topic: name, transactionalId }
       const batches = [{ index: partition, records: batch }]
       const [response] = await sendBatches(operator.leader(name, partition), options, batches)
       requireNone(response!.errorCode)
-      return response!.baseOffset
+      return response!
     })
     for (const [i, record] of records.entries()) {
-      this.written.push({ ...record, partition, offset: baseOffset + i, outcome, generation })
+      const timestamp = logAppendTimeMs < 0 ? record.timestamp : Number(logAppendTimeMs)
+      const offset = baseOffset + i
+      this.written.push({ ...record, timestamp, partition, offset, outcome, generation })
     }
     if (outcome === 'committed') await cluster.persist(() => transaction!.commit())
     if (outcome === 'aborted') await cluster.persist(begin)

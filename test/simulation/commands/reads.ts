@@ -5,25 +5,33 @@ import type { CommandCluster } from './cluster.js'
 import { type CommandProcess, INTERRUPTED, samsa } from './command-process.js'
 import { HARMLESS, OUTAGES, READ_FAULTS, TOPIC_CHANGES } from './disturbances.js'
 import { DisturbedRun, EXACT, REPORTED, RESILIENT } from './disturbed-run.js'
-import { idOf, ModelTopic, randomShape, type WrittenRecord } from './model-topic.js'
+import { EVENT_TIMES, type EventTimes } from './event-times.js'
+import { idOf, ModelTopic, type Outcome, randomShape, type WrittenRecord } from './model-topic.js'
 import { type OptionName, randomSelection, type Selection } from './selection.js'
 
 /** The time in which a command must catch up, even with a quota and a slow pipe. */
 const CATCH_UP_MS = 400_000
+export const LATE_NOTICE = /includes (\d+) records? older than/
+const MIXED: Outcome[] = ['plain', 'committed', 'aborted']
 const FILTERS: OptionName[] = ['search', 'uncommitted']
 const RANGES: OptionName[] = [...FILTERS, 'partition', 'from']
 
 interface ReadCommand {
   readonly options: readonly OptionName[]
+  /** The options that the variation adds. */
+  readonly varied?: readonly OptionName[]
   readonly follows?: boolean
   readonly hasGroup?: boolean
 }
 
 export const READ_COMMANDS: Readonly<Record<string, ReadCommand>> = {
-  'export source': { options: [...RANGES, 'max', 'last'] },
-  'records source --json': { options: [...RANGES, 'until', 'last'] },
-  'consume source --exit': { options: [...RANGES, 'until', 'max', 'last'] },
-  'consume source': { options: RANGES, follows: true },
+  'export source': { options: [...RANGES, 'max', 'last'], varied: ['from', 'until'] },
+  'records source --json': { options: [...RANGES, 'until', 'last'], varied: ['from', 'until'] },
+  'consume source --exit': {
+    options: [...RANGES, 'until', 'max', 'last'],
+    varied: ['from', 'until'],
+  },
+  'consume source': { options: RANGES, varied: ['from'], follows: true },
   'consume source --group=g --exit': { options: FILTERS, hasGroup: true },
   'consume source --group=g': { options: FILTERS, hasGroup: true, follows: true },
 }
@@ -33,11 +41,18 @@ export async function createSource(
   cluster: CommandCluster,
   { replicas, valueBytes } = randomShape(cluster),
 ): Promise<ModelTopic> {
-  const topic = new ModelTopic(cluster, 'source', { ...randomShape(cluster), replicas, valueBytes })
+  const { variation } = cluster
+  const times = variation.pick(Object.keys(EVENT_TIMES) as EventTimes[])
+  const configs = {
+    'message.timestamp.type': variation.chance(0.15) ? 'LogAppendTime' : 'CreateTime',
+  }
+  const shape = { ...randomShape(cluster), replicas, valueBytes, times, configs }
+  const topic = new ModelTopic(cluster, 'source', shape)
   cluster.note(`source: ${JSON.stringify(topic.shape)}`)
   await topic.create()
-  await topic.fill(4 + cluster.random.int(12))
-  if (cluster.chance(0.4)) await topic.fill(6, ['plain', 'committed', 'aborted'])
+  const outcomes = variation.pick<Outcome[]>([['plain'], ['plain'], ['committed'], MIXED])
+  await topic.fill(4 + cluster.random.int(12), outcomes)
+  if (cluster.chance(0.4)) await topic.fill(6, MIXED)
   await cluster.sleep(3000)
   return topic
 }
@@ -53,9 +68,12 @@ export async function simulateRead(cluster: CommandCluster, name: string): Promi
   await run.addEachOf(HARMLESS, 0.25)
   await run.addOneOf(READ_FAULTS, 0.4)
   if (command.hasGroup && command.follows && run.events.length > 0) run.allowWarning(/; retrying$/)
+  if (command.hasGroup && command.follows)
+    run.allowWarning(/^samsa: interrupted after \d+ records?, which group g/)
   // The offsets topic cannot be created while a broker is down.
   if (command.hasGroup) await createOffsetsTopic(cluster)
-  const selection = await randomSelection(cluster, topic, command.options)
+  const selection = await randomSelection(cluster, topic, command.options, command.varied)
+  if (selection.position && !command.follows) run.allowWarning(LATE_NOTICE)
   const check = new ReadCheck(run, command, selection)
   const process = await run.start([...name.split(' '), ...selection.args])
   if (command.follows) await check.interruptAtEnd(process)
@@ -73,6 +91,19 @@ async function openTransaction(run: DisturbedRun): Promise<void> {
 function createOffsetsTopic(cluster: CommandCluster): Promise<void> {
   const offsets = [{ topic: 'source', partition: 0, offset: 0n }]
   return cluster.persist(() => cluster.admin.commitOffsets('other', offsets))
+}
+
+/** Checks the notice about the records that follow a time's position, but are older. */
+export function checkLateCount(
+  { position }: Selection,
+  records: readonly WrittenRecord[],
+  stderr: string,
+): void {
+  const late = records.filter(({ timestamp }) => timestamp < (position?.timeMs ?? -Infinity))
+  const reported = Number(LATE_NOTICE.exec(stderr)?.[1] ?? 0)
+  assertInvariant(EXACT, reported === late.length, () => {
+    return `${late.length} late records, but ${reported} are reported`
+  })
 }
 
 function valuesOf({ args, lines }: CommandProcess): string[] {
@@ -119,6 +150,7 @@ class ReadCheck {
       const missing = this.#missing(values, stderr)
       assertInvariant(EXACT, missing.length === 0, () => `missing: ${describe(missing)}`)
       this.#checkSequence(values)
+      if (!this.command.follows) this.#checkLateCount(values, stderr)
     }
     this.run.checkMessages(process, [0, INTERRUPTED])
     if (this.command.hasGroup) await this.#resumeGroup(process)
@@ -135,7 +167,7 @@ class ReadCheck {
     const generations = new Set<number>()
     for (const value of values) {
       const record = byValue.get(value)
-      const isSelected = record !== undefined && this.selection.matches(record)
+      const isSelected = record !== undefined && this.#mayPrint(record)
       assertInvariant(EXACT, isSelected, () => `${idOf(value)} is not selected`)
       const { generation, partition, offset } = record!
       const log = `${generation}/${partition}`
@@ -148,12 +180,24 @@ class ReadCheck {
     assertInvariant(EXACT, mayMix || generations.size < 2, () => 'the output mixes two topics')
   }
 
+  /** If records are removed while a command searches for its position, it can start earlier. */
+  #mayPrint(record: WrittenRecord): boolean {
+    const { matches, position } = this.selection
+    return (this.run.removal === 'deletion' && position ? position.matchesOthers : matches)(record)
+  }
+
   /** Checks that a bounded read has no further records, and the documented order. */
   #checkSequence(values: readonly string[]): void {
     if (this.command.follows || this.command.hasGroup || this.run.removal !== undefined) return
     const expected = this.selection.records.map(({ value }) => idOf(value)).join()
     const actual = values.map(idOf).join()
     assertInvariant(EXACT, actual === expected, () => `expected ${expected}, found ${actual}`)
+  }
+
+  #checkLateCount(values: readonly string[], stderr: string): void {
+    const printed = new Set(values)
+    const records = this.run.topic.written.filter(({ value }) => printed.has(value))
+    checkLateCount(this.selection, records, stderr)
   }
 
   /** Returns the selected records that are neither printed nor reported. */
@@ -166,7 +210,12 @@ class ReadCheck {
     return expected.filter((each) => !printed.has(each.value) && !this.#isExcused(each, stderr))
   }
 
-  #isExcused({ value, partition, offset }: WrittenRecord, stderr: string): boolean {
+  #isExcused({ value, partition, offset, timestamp }: WrittenRecord, stderr: string): boolean {
+    const { position } = this.selection
+    const first = position?.firsts[partition]
+    // The position moves if compaction removes its record before the command has found it.
+    const hasMoved = this.run.removal === 'compaction' && first && !this.#retained.has(first.value)
+    if (hasMoved && timestamp < position!.timeMs) return true
     if (this.#retained.has(value)) return false
     if (this.run.removal === 'compaction') return true
     if (this.run.removal === 'recreation') return stderr.includes('deleted and recreated')

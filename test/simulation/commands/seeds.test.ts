@@ -40,5 +40,5 @@ const FORMER_FAILURES = {
   'the bootstrap broker dies after a Metadata response without brokers': 30996,
 }
 for (const [name, seed] of Object.entries(FORMER_FAILURES)) {
-  t.test(name, (t) => t.resolves(simulateCommand(seed)))
+  t.test(name, (t) => t.resolves(simulateCommand(seed, false)))
 }

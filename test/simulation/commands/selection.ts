@@ -5,18 +5,32 @@ import type { ModelTopic, WrittenRecord } from './model-topic.js'
 
 export type OptionName = 'partition' | 'from' | 'until' | 'search' | 'uncommitted' | 'max' | 'last'
 
+type Test = (record: WrittenRecord) => boolean
+
 export interface Selection {
   readonly args: string[]
   /** Whether the options select a record, apart from `--max` and `--last`. */
-  readonly matches: (record: WrittenRecord) => boolean
+  readonly matches: Test
   /** The records that the options select now, in the order of the output. */
   readonly records: WrittenRecord[]
+  /** Set if `--from` is a time without an end time. */
+  readonly position?: TimePosition | undefined
+}
+
+export interface TimePosition {
+  readonly timeMs: number
+  /** By partition, the first record at or after the time. */
+  readonly firsts: readonly (WrittenRecord | undefined)[]
+  /** Like {@link Selection.matches}, without the position. */
+  readonly matchesOthers: Test
 }
 
 interface Condition {
   readonly args: string[]
-  readonly matches: (record: WrittenRecord) => boolean
+  readonly matches: Test
 }
+
+const BEYOND_END = 5000
 
 const inLogOrder = (a: WrittenRecord, b: WrittenRecord): number =>
   a.partition - b.partition || a.offset - b.offset
@@ -31,52 +45,131 @@ function isCommitted(topic: ModelTopic, record: WrittenRecord): boolean {
   return record.outcome !== 'aborted' && !topic.written.some(blocks)
 }
 
-async function randomStart(cluster: CommandCluster, topic: ModelTopic): Promise<Condition> {
-  const { offset, timestamp: picked } = cluster.pick(topic.written)
-  // A lookup also finds transaction markers, whose timestamps are later than those of all records.
-  const firstInTransaction = topic.written.find(({ outcome }) => outcome !== 'plain')
-  const timestamp = Math.min(picked, firstInTransaction?.timestamp ?? picked)
+/** Returns a time at or near a record's, or one between those of the records and the markers. */
+export function randomTime({ variation, world }: CommandCluster, topic: ModelTopic): number {
+  const { clock } = world
+  if (variation.chance(0.15))
+    return variation.pick([0, clock.startMs, Math.floor(clock.now()), 4e12])
+  return variation.pick(topic.written).timestamp + variation.pick([0, 0, 1, -1])
+}
+
+export const timeArgument = ({ variation }: CommandCluster, timeMs: number): string =>
+  timeMs >= 0 && variation.chance(0.5) ? `@${timeMs}` : new Date(timeMs).toISOString()
+
+/** Returns each partition's first record at or after a time. */
+export function firstRecordsAt(
+  topic: ModelTopic,
+  timeMs: number,
+  includesAborted: boolean,
+): (WrittenRecord | undefined)[] {
+  const candidates = topic.written.filter(
+    ({ timestamp, outcome }) => timestamp >= timeMs && (includesAborted || outcome !== 'aborted'),
+  )
+  return topic.indexes.map((index) => candidates.find(({ partition }) => partition === index))
+}
+
+/** Returns a start at an offset, or a time. */
+async function randomStart(
+  cluster: CommandCluster,
+  topic: ModelTopic,
+): Promise<Condition | number> {
+  const { variation } = cluster
+  const { offset, timestamp } = cluster.pick(topic.written)
   const ends = await Promise.all(topic.indexes.map((each) => topic.endOffset(each)))
-  const known = new Set(topic.written)
-  const { args, matches } = cluster.pick<Condition>([
+  const start = cluster.pick<Condition | number>([
     { args: [`--from=${offset}`], matches: (each) => each.offset >= offset },
-    { args: [`--from=@${timestamp}`], matches: (each) => each.timestamp >= timestamp },
+    timestamp,
     { args: ['--from=-7'], matches: (each) => each.offset >= ends[each.partition]! - 7 },
   ])
-  return { args, matches: (each) => !known.has(each) || matches(each) }
+  if (variation.chance(0.6)) return randomTime(cluster, topic)
+  if (!variation.chance(0.4)) return start
+  return variation.pick<Condition>([
+    { args: [`--from=+${offset}`], matches: (each) => each.offset >= offset },
+    { args: ['--from=latest'], matches: () => false },
+    { args: [`--from=${BEYOND_END}`], matches: () => false },
+  ])
+}
+
+/** Orders records as `--last` does: by timestamp, but never against the order of a partition. */
+function inMergedOrder(records: readonly WrittenRecord[]): WrittenRecord[] {
+  const oldestFrom = (record: WrittenRecord): number => {
+    const rest = records.filter(
+      ({ partition, offset }) => partition === record.partition && offset >= record.offset,
+    )
+    return Math.min(...rest.map(({ timestamp }) => timestamp))
+  }
+  const times = new Map(records.map((each) => [each, oldestFrom(each)]))
+  return records.toSorted((a, b) => times.get(a)! - times.get(b)! || inLogOrder(a, b))
 }
 
 export async function randomSelection(
   cluster: CommandCluster,
   topic: ModelTopic,
   allowed: readonly OptionName[],
+  varied: readonly OptionName[] = [],
 ): Promise<Selection> {
-  const chosen = new Set(allowed.filter(() => cluster.chance(0.2)))
-  const { partition, offset } = cluster.pick(topic.written)
+  const { variation } = cluster
+  const chosen = new Set([
+    ...allowed.filter(() => cluster.chance(0.2)),
+    ...varied.filter(() => variation.chance(0.4)),
+  ])
+  const { partition: picked, offset } = cluster.pick(topic.written)
   const conditions: Condition[] = [
     chosen.has('uncommitted')
       ? { args: ['--uncommitted'], matches: () => true }
       : { args: [], matches: (each) => isCommitted(topic, each) },
   ]
   if (chosen.has('partition')) {
-    const matches = (each: WrittenRecord) => each.partition === partition
+    const partition = variation.pick([picked, ...topic.indexes])
+    const matches: Test = (each) => each.partition === partition
     conditions.push({ args: [`--partition=${partition}`], matches })
-  }
-  if (chosen.has('from')) conditions.push(await randomStart(cluster, topic))
-  if (chosen.has('until')) {
-    conditions.push({ args: [`--until=${offset}`], matches: (each) => each.offset < offset })
   }
   if (chosen.has('search')) {
     conditions.push({ args: ['--search=even'], matches: ({ value }) => value.includes('even') })
   }
-  const args = conditions.flatMap((each) => each.args)
-  const matches = (record: WrittenRecord) => conditions.every((each) => each.matches(record))
-  const records = topic.written.filter(matches)
-  const count = 1 + cluster.random.int(40)
-  if (chosen.has('last')) {
-    return { args: [...args, `--last=${count}`], matches, records: records.slice(-count) }
+  const start = chosen.has('from') ? await randomStart(cluster, topic) : undefined
+  const hasEndTime = chosen.has('until') && variation.chance(0.7)
+  if (hasEndTime) {
+    const times = [randomTime(cluster, topic), randomTime(cluster, topic)]
+    // Most ranges are not empty.
+    const untilMs = typeof start === 'number' ? Math.max(...times) : times[0]!
+    const args = [`--until=${timeArgument(cluster, untilMs)}`]
+    conditions.push({ args, matches: ({ timestamp }) => timestamp < untilMs })
+  } else if (chosen.has('until')) {
+    const until = variation.chance(0.1) ? BEYOND_END : offset
+    conditions.push({ args: [`--until=${until}`], matches: (each) => each.offset < until })
   }
-  records.sort(inLogOrder)
-  if (!chosen.has('max')) return { args, matches, records }
-  return { args: [...args, `--max=${count}`], matches, records: records.slice(0, count) }
+  // A command that follows prints every new record.
+  const known = new Set(topic.written)
+  const addStart = ({ args, matches }: Condition): void =>
+    void conditions.push({ args, matches: (each) => !known.has(each) || matches(each) })
+  let position: TimePosition | undefined
+  if (typeof start === 'number') {
+    const args = [`--from=${timeArgument(cluster, start)}`]
+    if (hasEndTime) conditions.push({ args, matches: ({ timestamp }) => timestamp >= start })
+    else {
+      const firsts = firstRecordsAt(topic, start, chosen.has('uncommitted'))
+      position = { timeMs: start, firsts, matchesOthers: allOf([...conditions]) }
+      addStart({
+        args,
+        matches: (each) => each.offset >= (firsts[each.partition]?.offset ?? Infinity),
+      })
+    }
+  } else if (start !== undefined) addStart(start)
+  const args = conditions.flatMap((each) => each.args)
+  const matches = allOf(conditions)
+  const records = topic.written.filter(matches).sort(inLogOrder)
+  const count = 1 + cluster.random.int(40)
+  const all = { args, matches, records, position }
+  if (chosen.has('last')) {
+    const newest = inMergedOrder(records).slice(-count)
+    return { ...all, args: [...args, `--last=${count}`], records: newest }
+  }
+  if (!chosen.has('max')) return all
+  return { ...all, args: [...args, `--max=${count}`], records: records.slice(0, count) }
 }
+
+const allOf =
+  (conditions: readonly Condition[]): Test =>
+  (record) =>
+    conditions.every((each) => each.matches(record))

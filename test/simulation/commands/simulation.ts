@@ -1,17 +1,29 @@
 import { CommandCluster } from './cluster.js'
+import { simulatePosition } from './positions.js'
 import { READ_COMMANDS, simulateRead } from './reads.js'
+import { Variation } from './variation.js'
 import { simulateWrite, WRITE_COMMANDS } from './writes.js'
 
 const COMMANDS = [...Object.keys(READ_COMMANDS), ...Object.keys(WRITE_COMMANDS)]
+/** One in this number of seeds also runs a reset or a trim. */
+const POSITION_INTERVAL = 5
 
 /**
  * Runs one command with generated options and disturbances. Consecutive seeds run different commands.
  *
+ * @param isVaried false disables the {@link Variation}
  * @returns the names of the disturbances
  * @throws Error with the broken invariant and the steps of the run
  */
-export function simulateCommand(seed: number): Promise<string[]> {
+export async function simulateCommand(seed: number, isVaried = true): Promise<string[]> {
+  const run = (scenario: (cluster: CommandCluster) => Promise<string[]>): Promise<string[]> =>
+    CommandCluster.run(seed, (cluster) => {
+      if (isVaried) cluster.variation = new Variation(seed)
+      return scenario(cluster)
+    })
   const name = COMMANDS[seed % COMMANDS.length]!
   const simulate = name in READ_COMMANDS ? simulateRead : simulateWrite
-  return CommandCluster.run(seed, (cluster) => simulate(cluster, name))
+  const events = await run((cluster) => simulate(cluster, name))
+  if (!isVaried || seed % POSITION_INTERVAL !== 0) return events
+  return [...events, ...(await run(simulatePosition))]
 }

@@ -6,7 +6,7 @@ import { type CommandProcess, samsa } from './command-process.js'
 import { HARMLESS, OUTAGES, WRITE_FAULTS } from './disturbances.js'
 import { DisturbedRun, EXACT, REPORTED } from './disturbed-run.js'
 import { idOf, type LoggedRecord, ModelTopic, randomShape } from './model-topic.js'
-import { createSource } from './reads.js'
+import { checkLateCount, createSource, LATE_NOTICE } from './reads.js'
 import { randomSelection } from './selection.js'
 
 interface InputRecord extends Pick<LoggedRecord, 'key' | 'value'> {
@@ -18,6 +18,8 @@ interface Input {
   readonly args: readonly string[]
   readonly stdin?: string
   readonly records: readonly InputRecord[]
+  /** Checks the notices of a first attempt that has succeeded. */
+  readonly checkStderr?: (stderr: string) => void
   /** Changes the source after a failure. Returns further values that the second attempt may write. */
   readonly grow?: () => Promise<readonly string[]>
 }
@@ -43,11 +45,14 @@ export const WRITE_COMMANDS: Readonly<Record<string, (run: DisturbedRun) => Prom
     return { args: ['import', 'target', '-', '--rows=records'], stdin, records }
   },
 
-  resend: async ({ cluster, topic }) => {
+  resend: async (run) => {
+    const { cluster, topic } = run
     const source = await createSource(cluster, topic.shape)
     const options = ['partition', 'from', 'until', 'search', 'max', 'last'] as const
-    const selection = await randomSelection(cluster, source, options)
+    const selection = await randomSelection(cluster, source, options, ['from', 'until'])
+    if (selection.position) run.allowWarning(LATE_NOTICE)
     return {
+      checkStderr: (stderr) => checkLateCount(selection, selection.records, stderr),
       args: ['resend', 'source', '--to=target', ...selection.args],
       records: selection.records.map((each) => {
         return { ...each, place: `offset ${each.offset} of source-${each.partition}` }
@@ -81,6 +86,7 @@ export async function simulateWrite(cluster: CommandCluster, name: string): Prom
   run.checkMessages(first)
   if (first.exitCode === 0) {
     checkTarget(EXACT, await target.log(), input, [])
+    input.checkStderr?.(first.stderr)
     return run.events
   }
   const token = adviceOf(first, input, await target.log())

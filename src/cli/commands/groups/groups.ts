@@ -1,4 +1,11 @@
-import { clampWarning, offsetsOf, type Position } from '../../../admin/position.js'
+import {
+  boundsOf,
+  clampWarning,
+  type Position,
+  previewPosition,
+  resolvePosition,
+  searchWarning,
+} from '../../../admin/position.js'
 import { unknownPartitionError } from '../../../client/cluster-client.js'
 import { partitionsIn, requireKnown } from '../../../client/metadata.js'
 import type { Of } from '../../../http/schema.js'
@@ -15,7 +22,7 @@ import type { CommandContext, CommandForm, CommandOutput } from '../../context/c
 import { ControlOperations } from '../../context/control-operations.js'
 import { isUnsignedInteger, parseKeyValue, UsageError } from '../../parsing/usage.js'
 import { listOf, parsePosition, resemblesTimestamp } from '../../parsing/values.js'
-import { cell, partitionsText, table, tableWithNotes } from '../../terminal/table.js'
+import { cell, partitionsText, table, tableWithNotes, timeText } from '../../terminal/table.js'
 import { notifyRepeated } from '../common/common-options.js'
 
 const MAX_LISTED = 3
@@ -69,7 +76,7 @@ export const groupCommands: readonly CommandForm[] = [
     options: {
       to: {
         value: 'PLACE',
-        help: 'New position: earliest, latest, an offset, a date, or a duration ago such as 1h',
+        help: 'New position: earliest, latest, an offset, or the first record at or after a time such as 2026-01-15, 14:30 or 1h',
       },
       topic: {
         value: 'TOPIC',
@@ -77,7 +84,7 @@ export const groupCommands: readonly CommandForm[] = [
         multiple: true,
       },
       partition: { value: 'N', help: 'Reset only this partition', multiple: true },
-      'dry-run': { help: 'Show the new offsets, without committing them' },
+      'dry-run': { help: 'Show the new offsets and their timestamps, without committing them' },
     },
     aliases: {
       ...GROUP_ALIASES,
@@ -194,13 +201,15 @@ async function showOffsets(call: CommandContext): Promise<CommandOutput> {
 async function resetOffsets(call: CommandContext): Promise<CommandOutput> {
   const [groupId, to] = [call.args[0]!, call.value('to')]
   if (to === undefined) throw new UsageError('--to PLACE is required')
-  const offsets = await newOffsets(call, parsePosition('to', to))
+  const offsets = await newOffsets(call, parsePosition('to', to, call.clock.now()))
   if (call.has('dry-run')) {
     call.notify(
       'nothing was changed; to commit these offsets, omit --dry-run, or add --execute to samsa reset offset',
     )
-    const rows = offsets.map(({ topic, partition, offset }) => [topic, partition, offset])
-    return { json: { offsets }, lines: table(['TOPIC', 'PARTITION', 'OFFSET'], rows) }
+    const rows = offsets.map(({ topic, partition, offset, timestampMs }) => {
+      return [topic, partition, offset, timeText(timestampMs ?? -1)]
+    })
+    return { json: { offsets }, lines: table(['TOPIC', 'PARTITION', 'OFFSET', 'TIME'], rows) }
   }
   const byTopic = groupByTopic(offsets).map(([topic, own]) => [
     topic,
@@ -213,11 +222,14 @@ async function resetOffsets(call: CommandContext): Promise<CommandOutput> {
   )
 }
 
+interface NewOffset extends TopicPartition {
+  readonly offset: number
+  /** The timestamp of the next record; null if there is none. */
+  readonly timestampMs: number | null
+}
+
 /** Resolves a position in the selected topics, or else in those with committed offsets. */
-async function newOffsets(
-  call: CommandContext,
-  position: Position,
-): Promise<(TopicPartition & { offset: number })[]> {
+async function newOffsets(call: CommandContext, position: Position): Promise<NewOffset[]> {
   const named = listOf(call.values('topic'))
   const only = listOf(call.values('partition')).map(parsePartition)
   if (named.length > 0 && call.written.includes('--all-topics')) {
@@ -226,26 +238,32 @@ async function newOffsets(
   const kafka = await call.kafka()
   const committed = async () => (await kafka.offsets(call.args[0]!)).offsets.map((o) => o.topic)
   const names = [...new Set(named.length > 0 ? named : await committed())]
-  const topics = await kafka.brokers.topics(names)
-  topics.forEach(requireKnown)
+  const topics = await kafka.brokers.withFailover(async () => {
+    const described = await kafka.brokers.topics(names)
+    described.forEach(requireKnown)
+    return described
+  })
   const selected = partitionsIn(topics).filter(
     ({ partition }) => only.length === 0 || only.includes(partition),
   )
   const missing = only.find((each) => !selected.some(({ partition }) => partition === each))
   if (missing !== undefined) throw unknownPartitionError(names.join(), missing)
-  const positions = await offsetsOf(kafka.brokers, names, position)
-  return selected.map(({ topic, partition }) => {
-    const name = partitionName({ topic, partition })
-    const offset = positions.get(name)
-    if (offset === undefined) throw new Error(`${name} currently has no leader`)
+  const resolve = call.has('dry-run') ? previewPosition : resolvePosition
+  const offsets: NewOffset[] = []
+  for (const bounds of await boundsOf(kafka.brokers, selected)) {
+    const found = await resolve(kafka.brokers, bounds, position)
+    const { offset, timestampMs = null } = found
     if ('offset' in position && position.offset !== offset) {
       // rpk reads such a number as a time.
       const isTimestamp = resemblesTimestamp(position.offset)
       const advice = isTimestamp ? `. For a timestamp, write --to @${position.offset}` : ''
-      call.notify(clampWarning(name, position.offset, offset) + advice)
+      call.notify(clampWarning(partitionName(bounds), position.offset, offset) + advice)
     }
-    return { topic, partition, offset }
-  })
+    const warning = searchWarning(bounds, found)
+    if (warning) call.notify(`warning: ${warning}`)
+    offsets.push({ topic: bounds.topic, partition: bounds.partition, offset, timestampMs })
+  }
+  return offsets
 }
 
 function parsePartition(text: string): number {

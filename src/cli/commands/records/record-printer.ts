@@ -9,6 +9,7 @@ import { cell, table, tableWithNotes, timeText } from '../../terminal/table.js'
 import { escapeControls, escapeJson, isStdoutTerminal } from '../../terminal/terminal.js'
 import { padEnd } from '../../terminal/text-width.js'
 import type { DecodedRecord } from './record-decoder.js'
+import { parseRange, timesOf } from './record-range.js'
 import { notifyReadSpellings } from './spelling-notices.js'
 
 const COLUMNS = ['PARTITION', 'OFFSET', 'TIME', 'KEY', 'VALUE'] as const
@@ -41,13 +42,14 @@ export function streamPrinter(call: CommandContext): RecordPrinter {
 }
 
 function tablePrinter(call: CommandContext): RecordPrinter {
-  const all: DecodedRecord[] = []
+  let all: DecodedRecord[] = []
   return {
     add: async (records) => {
       for (const record of records) all.push(record)
     },
     finish: async (isTruncated) => {
       if (!call.has('json')) {
+        if (hasTimes(call) && !call.has('last')) all = mergedByTime(all)
         const hasSchemas = all.some(({ data, decoded }) => decoded.value && !isPlainValue(data))
         const notes = all.map(({ data }) => (hasSchemas && isPlainValue(data) ? 'no schema' : ''))
         const lines = call.isTerminal
@@ -59,6 +61,21 @@ function tablePrinter(call: CommandContext): RecordPrinter {
       return { ...NOTHING, jsonText: `{"records":[${all.map(jsonOf).join()}]${more}}` }
     },
   }
+}
+
+const hasTimes = (call: CommandContext): boolean =>
+  Object.values(timesOf(parseRange(call))).some((timeMs) => timeMs !== undefined)
+
+/** Merges the partitions by timestamp, and keeps the order within each. */
+function mergedByTime(records: readonly DecodedRecord[]): DecodedRecord[] {
+  const newest = new Map<number, number>()
+  const entries = records.map((record) => {
+    const { partition, timestampMs } = record.model
+    const timeMs = Math.max(timestampMs, newest.get(partition) ?? timestampMs)
+    newest.set(partition, timeMs)
+    return { record, timeMs }
+  })
+  return entries.sort((a, b) => a.timeMs - b.timeMs).map(({ record }) => record)
 }
 
 function detailedTable(

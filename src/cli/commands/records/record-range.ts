@@ -1,4 +1,6 @@
 import { END, FIRST, type Position } from '../../../admin/position.js'
+import type { TimeRange } from '../../../client/consumer/time-range.js'
+import { parseTimeOfDay } from '../../../util/time-of-day.js'
 import type { CommandContext } from '../../context/command.js'
 import { UsageError } from '../../parsing/usage.js'
 import { parsePosition } from '../../parsing/values.js'
@@ -20,16 +22,17 @@ const START_END = /^(start|[-+]?\d*|@.+(?=:end$)):(end|\d*)$/
 
 /** Parses `--partition`, `--from` and `--until`. @throws UsageError */
 export function parseRange(call: CommandContext): RecordRange {
+  const nowMs = call.clock.now()
   const until = call.value('until')
   const range: RecordRange = {
     partition: call.integer('partition'),
     from: FIRST,
     shift: 0,
-    until: until === undefined ? undefined : parsePosition('until', until),
+    until: until === undefined ? undefined : parsePosition('until', until, nowMs),
   }
   // kcat repeats the option to specify both ends.
   for (const text of call.values('from')) {
-    const part = parseFrom(text)
+    const part = parseFrom(isTimeOfDay(call, text, range) ? `@${text}` : text, nowMs)
     if (part.partition !== undefined && part.partition !== (range.partition ?? part.partition)) {
       throw new UsageError(`--from ${text}: only one partition can be selected`)
     }
@@ -41,15 +44,34 @@ export function parseRange(call: CommandContext): RecordRange {
   return range
 }
 
-function parseFrom(text: string): Partial<RecordRange> {
+export const timesOf = ({ from, until = END }: RecordRange): TimeRange => ({
+  fromMs: 'timeMs' in from ? from.timeMs : undefined,
+  untilMs: 'timeMs' in until ? until.timeMs : undefined,
+})
+
+/** Whether a start such as `10:30` could be a time of day, as well as a range of offsets. */
+export const isAmbiguous = (call: CommandContext, text: string): boolean =>
+  call.written.some((each) => /^--from(=|$)/.test(each)) &&
+  START_END.test(text) &&
+  parseTimeOfDay(text, 0) !== undefined
+
+/** `10:30` is a range of offsets, unless there is an end time. `10:00` and `10:05` are not plausible ranges. */
+function isTimeOfDay(call: CommandContext, text: string, range: RecordRange): boolean {
+  if (!isAmbiguous(call, text)) return false
+  const [start, end] = text.split(':').map(Number) as [number, number]
+  return timesOf(range).untilMs !== undefined || start > end || /^0\d|:0/.test(text)
+}
+
+function parseFrom(text: string, nowMs: number): Partial<RecordRange> {
   const [, partition, offset] = PARTITION_OFFSET.exec(text) ?? []
-  if (offset !== undefined) return { partition: Number(partition), ...parseFrom(offset) }
+  if (offset !== undefined) return { partition: Number(partition), ...parseFrom(offset, nowMs) }
   const [, start, end] = START_END.exec(text) ?? []
   if (end !== undefined) {
-    return { ...parseFrom(start || 'start'), ...(end && { until: parsePosition('from', end) }) }
+    const until = end && { until: parsePosition('from', end, nowMs) }
+    return { ...parseFrom(start || 'start', nowMs), ...until }
   }
-  if (/^e@\d{1,13}$/.test(text)) return { until: { timestampMs: BigInt(text.slice(2)) } }
+  if (/^e@\d{1,13}$/.test(text)) return { until: { timeMs: Number(text.slice(2)) } }
   if (/^[-+]\d+$/.test(text))
     return { from: text.startsWith('-') ? END : FIRST, shift: Number(text) }
-  return { from: parsePosition('from', text), shift: 0 }
+  return { from: parsePosition('from', text, nowMs), shift: 0 }
 }

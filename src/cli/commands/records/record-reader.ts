@@ -1,6 +1,7 @@
 // Reads the records that `samsa records` and `samsa consume` show, or that `samsa export` selects.
 
 import type { RecordQuery } from '../../../admin/views.js'
+import { unknownPartitionError } from '../../../client/cluster-client.js'
 import { deletionWarning, type TopicReader } from '../../../client/consumer/topic-reader.js'
 import { MAX_RECORDS } from '../../../harness/control/models.js'
 import { DEFAULT_MAX_RECORDS } from '../../../operations/models.js'
@@ -12,9 +13,10 @@ import { isUnsignedInteger, UsageError } from '../../parsing/usage.js'
 import { resemblesTimestamp } from '../../parsing/values.js'
 import { notifyRepeated } from '../common/common-options.js'
 import { lastRecords } from './last-records.js'
+import { countingLateRecords } from './late-records.js'
 import { LimitedOutput } from './limited-output.js'
 import { type RecordPrinter, recordPrinter, streamPrinter } from './record-printer.js'
-import { parseRange, type RecordRange } from './record-range.js'
+import { isAmbiguous, parseRange, type RecordRange, timesOf } from './record-range.js'
 import {
   FILTER_OPTIONS,
   openSelector,
@@ -103,11 +105,14 @@ export async function selectRecords(
 
 async function readSelected(
   call: CommandContext,
-  printer: RecordPrinter,
+  output: RecordPrinter,
   mode: ReadMode,
 ): Promise<CommandOutput> {
   checkOptions(call)
   const range = parseRange(call)
+  // A relative time has moved since the caller has parsed it.
+  const times = mode.topic?.reader.options.times ?? timesOf(range)
+  const printer = mode.follows ? output : countingLateRecords(call, times, output)
   reportTimestamps(call, range)
   const selector = await openSelector(call, mode)
   const reading: Reading = { ...mode, call, range, selector, printer }
@@ -136,8 +141,12 @@ function checkOptions(call: CommandContext): void {
   notifyRepeated(call, ['partition', 'key'])
 }
 
-/** rpk and the console read such a number as a time. */
+/** Reports the offsets that rpk or the console would read as a time. */
 function reportTimestamps(call: CommandContext, { from, until }: RecordRange): void {
+  const text = call.value('from') ?? ''
+  if ('offset' in from && isAmbiguous(call, text)) {
+    call.notify(`--from ${text} is a range of offsets. For a time of day, write --from @${text}`)
+  }
   for (const [name, position] of Object.entries({ from, until })) {
     if (position === undefined || !('offset' in position)) continue
     const { offset } = position
@@ -215,6 +224,9 @@ async function reportOmissions(
   { from = 0, ...query }: RecordQuery,
 ): Promise<void> {
   const { name: topic, partitions } = await api.topic(call.args[0]!)
+  if ((query.partition ?? 0) >= partitions.length) {
+    throw unknownPartitionError(topic, query.partition!)
+  }
   for (const { partition, logStartOffset, lastStableOffset: to, highWatermark } of partitions) {
     if (partition !== (query.partition ?? partition)) continue
     if (logStartOffset === null || to === null || highWatermark === null) continue

@@ -1,4 +1,5 @@
 import { FIRST } from '../../../admin/position.js'
+import { testedRange } from '../../../client/consumer/time-range.js'
 import { resumeCommand } from '../../../record-io/write/import-command.js'
 import { NoOriginError, RecordResend } from '../../../record-io/write/record-resend.js'
 import { selectionOf } from '../../../record-io/write/resend-token.js'
@@ -7,7 +8,7 @@ import { UsageError } from '../../parsing/usage.js'
 import { cell } from '../../terminal/table.js'
 import { localSchemaOptions } from '../common/record-options.js'
 import { guardedWrite } from './guarded-write.js'
-import { parseRange, type RecordRange } from './record-range.js'
+import { parseRange, type RecordRange, timesOf } from './record-range.js'
 import { selectRecords, type TopicRanges } from './record-reader.js'
 import { FILTER_OPTIONS } from './record-selector.js'
 import { openReader, openTransactionsIn, resolveRanges } from './topic-ranges.js'
@@ -21,7 +22,7 @@ export async function resendRecords(call: CommandContext): Promise<CommandOutput
     warnings.push(warning)
     call.notify(`warning: ${warning}`)
   }
-  const range = parseRange(call)
+  const range = withTokenTimes(parseRange(call), call.value('resume'))
   const resend = new RecordResend(call.args[0]!)
   await selectRecords(call, await openSource(call, range, warn), async (records) => {
     for (const { model, data } of records) resend.add(model.partition, model.offset, data)
@@ -32,6 +33,7 @@ export async function resendRecords(call: CommandContext): Promise<CommandOutput
       to: call.value('to'),
       resume: call.value('resume'),
       canSelectionMove: canSelectionMove(call, range),
+      times: testedRange(timesOf(range)),
       nowMs: () => call.clock.now(),
     })
     .catch((error: unknown) => {
@@ -60,6 +62,14 @@ function checkOptions(call: CommandContext): void {
   )
   if (unused === undefined) return
   throw new UsageError(`--${unused} requires a filter, because the stored bytes are resent`)
+}
+
+/** Restores the time range of the first attempt, because relative times have moved since. */
+function withTokenTimes(range: RecordRange, token: string | undefined): RecordRange {
+  const { fromMs, untilMs } = selectionOf(token)?.times ?? {}
+  if (untilMs === undefined) return range
+  const from = fromMs === undefined ? range.from : { timeMs: fromMs }
+  return { ...range, from, until: { timeMs: untilMs } }
 }
 
 const canStartMove = ({ from, shift }: RecordRange): boolean =>

@@ -1,6 +1,6 @@
 // Resolves the options of a read to a range of offsets in each partition.
 
-import { END, FIRST, type Position, resolvePosition } from '../../../admin/position.js'
+import { END, type Position, resolvePosition } from '../../../admin/position.js'
 import {
   damageError,
   damageText,
@@ -8,13 +8,15 @@ import {
   type OnDamage,
   offsetsText,
 } from '../../../client/consumer/fetched-records.js'
+import { findRecord } from '../../../client/consumer/record-search.js'
+import { testedRange } from '../../../client/consumer/time-range.js'
 import { TopicReader } from '../../../client/consumer/topic-reader.js'
-import { LATEST, type Offsets, offsetIn } from '../../../client/list-offsets.js'
+import { EARLIEST, LATEST, type Offsets, offsetIn } from '../../../client/list-offsets.js'
 import { waitForMarkers } from '../../../observe/inspect/transactions.js'
 import { KafkaError } from '../../../protocol/errors.js'
 import type { CommandContext } from '../../context/command.js'
 import { UsageError } from '../../parsing/usage.js'
-import type { RecordRange } from './record-range.js'
+import { type RecordRange, timesOf } from './record-range.js'
 
 const DAMAGE_ACTIONS = ['fail', 'skip', 'read'] as const
 type DamageAction = (typeof DAMAGE_ACTIONS)[number]
@@ -34,12 +36,14 @@ export interface PartitionRange extends OffsetRange {
 /** @throws UsageError, KafkaError */
 export async function openReader(
   call: CommandContext,
-  { partition }: RecordRange,
+  range: RecordRange,
   reports: ReadReports,
 ): Promise<TopicReader> {
   const onDamage = damagePolicy(call, reports)
   const isolation = call.has('uncommitted') ? 'read_uncommitted' : 'read_committed'
-  const options = { topic: call.args[0]!, partition, isolation, onDamage } as const
+  const { partition } = range
+  const times = timesOf(range)
+  const options = { topic: call.args[0]!, partition, isolation, times, onDamage } as const
   return TopicReader.open((await call.kafka()).brokers, { ...options, warn: reports.warn })
 }
 
@@ -68,28 +72,44 @@ function damagePolicy(call: CommandContext, { warn, onCorrupt = 'fail' }: ReadRe
 /** Returns the range of each selected partition. It is empty if it starts after its end. @throws KafkaError */
 export async function resolveRanges(
   reader: TopicReader,
-  { from, shift, until = END }: RecordRange,
+  range: RecordRange,
 ): Promise<PartitionRange[]> {
   const { topic } = reader.options
   const ends = await reader.offsetsAt(LATEST)
-  const resolve = (position: Position): Promise<Offsets> =>
-    resolvePosition(position, async (time) => (time === LATEST ? ends : reader.offsetsAt(time)))
   const stableEnds = await readableEnds(reader, ends)
-  const starts = await resolve(from)
-  const limits = await resolve(until)
-  const shiftLimits = shift < 0 ? await resolve(FIRST) : ends
-  const clamp = shift < 0 ? Math.max : Math.min
-  // The read reports a specified offset that has been deleted. 0 usually just means the beginning.
-  const givenOffset = 'offset' in from && from.offset > 0 ? from.offset : Number.POSITIVE_INFINITY
-  await reader.requireSameTopic()
-  return reader.partitions.map((partition) => {
+  const needsStarts = range.from !== END || range.shift !== 0 || range.until !== undefined
+  const starts = needsStarts ? await reader.offsetsAt(EARLIEST) : ends
+  const ranges: PartitionRange[] = []
+  for (const partition of reader.partitions) {
     const at = (offsets: Offsets): number => offsetIn(offsets, topic, partition)
-    const start =
-      shift === 0 ? Math.min(at(starts), givenOffset) : clamp(at(starts) + shift, at(shiftLimits))
-    const limit = Math.min(at(limits), at(ends))
-    const to = Math.min(limit, at(stableEnds))
-    return { topic, partition, from: start, to, hasOpenTransaction: Math.max(start, to) < limit }
-  })
+    const bounds = { topic, partition, from: Math.min(at(starts), at(ends)), to: at(ends) }
+    ranges.push(await resolveRange(reader, range, bounds, at(stableEnds)))
+  }
+  await reader.requireSameTopic()
+  return ranges
+}
+
+async function resolveRange(
+  { brokers, topicId, options: { isolation, times } }: TopicReader,
+  { from, shift, until = END }: RecordRange,
+  bounds: OffsetRange,
+  stableEnd: number,
+): Promise<PartitionRange> {
+  // The read meets any obstacle of a search too, and reports it.
+  const resolve = async (position: Position): Promise<number> =>
+    (await resolvePosition(brokers, bounds, position, { isolation, topicId })).offset
+  const shifted = await resolve({ offset: (await resolve(from)) + shift })
+  // The read reports a specified offset that has been deleted. 0 usually just means the beginning.
+  const start = 'offset' in from && from.offset > 0 ? Math.min(shifted, from.offset) : shifted
+  // A record before an end time can follow any other.
+  const limit = await resolve('timeMs' in until ? END : until)
+  const to = Math.min(limit, stableEnd)
+  const unstable = { ...bounds, from: Math.max(start, to), to: limit }
+  const tested = testedRange(times)
+  const { offset: firstOmitted } = tested
+    ? await findRecord(brokers, unstable, tested, { topicId })
+    : { offset: unstable.from }
+  return { ...bounds, from: start, to, hasOpenTransaction: firstOmitted < limit }
 }
 
 /** Returns the last stable offsets for `read_committed`, including transactions that have just ended. */

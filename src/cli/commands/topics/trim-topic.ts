@@ -1,5 +1,5 @@
 import { Admin } from '../../../admin/admin.js'
-import { offsetsOf } from '../../../admin/position.js'
+import { boundsOf, type Position, resolvePosition, searchWarning } from '../../../admin/position.js'
 import { partitionsIn } from '../../../client/metadata.js'
 import { partitionName } from '../../../protocol/topic-partition.js'
 import type { CommandContext, CommandOutput } from '../../context/command.js'
@@ -18,28 +18,37 @@ export async function trimTopic(call: CommandContext): Promise<CommandOutput> {
     throw new UsageError('specify one position, and at most one partition')
   }
   const only = named === undefined ? call.integer('partition') : Number(named)
-  const position = parsePosition('before', place)
+  const position = parsePosition('before', place, call.clock.now())
   const { brokers } = await call.kafka()
   const selected = partitionsIn([await brokers.topicWithLeaders(topic, only)]).filter(
     ({ partition }) => partition === (only ?? partition),
   )
-  const offsets = await offsetsOf(brokers, [topic], position)
-  const partitions = selected.map(({ partition }) => {
-    const name = partitionName({ topic, partition })
-    const logStartOffset = offsets.get(name)
-    if (logStartOffset === undefined) throw new Error(`${name} currently has no leader`)
-    if ('offset' in position && position.offset > logStartOffset) {
+  const partitions: { partition: number; logStartOffset: number }[] = []
+  for (const bounds of await boundsOf(brokers, selected)) {
+    // An aborted record that is newer than the time is kept too.
+    const found = await resolvePosition(brokers, bounds, position, {
+      isolation: 'read_uncommitted',
+    })
+    if ('offset' in position && position.offset > found.offset) {
       throw new Error(
-        `${name} ends at offset ${logStartOffset}, before ${position.offset}; nothing was deleted`,
+        `${partitionName(bounds)} ends at offset ${found.offset}, before ${position.offset}; nothing was deleted`,
       )
     }
-    return { partition, logStartOffset }
-  })
+    const warning = searchWarning(bounds, found)
+    if (warning) call.notify(`warning: ${warning}`)
+    partitions.push({ partition: bounds.partition, logStartOffset: found.offset })
+  }
   const admin = new Admin(() => brokers)
   for (const { partition, logStartOffset } of partitions) {
     await admin.deleteRecords(topic, partition, logStartOffset)
   }
   const target = only === undefined ? topic : partitionName({ topic, partition: only })
-  const end = 'offset' in position ? `offset ${place}` : place
+  const end = describe(position, place)
   return { json: { partitions }, lines: [cell(`deleted the records of ${target} before ${end}`)] }
+}
+
+function describe(position: Position, text: string): string {
+  if ('offset' in position) return `offset ${text}`
+  if ('edge' in position) return text
+  return `the first record at or after ${new Date(position.timeMs).toISOString()}`
 }

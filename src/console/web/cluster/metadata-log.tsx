@@ -10,7 +10,7 @@ import { useMetadataLog } from './use-metadata-log.js'
 
 const columns: readonly Column<MetadataEntry>[] = [
   { title: 'Offset', width: '9ch', align: 'right', cell: ({ offset }) => offset },
-  { title: 'Time', width: '13ch', from: 560, cell: ({ atMs }) => formatTime(atMs) },
+  { title: 'Time', width: '18ch', from: 560, cell: ({ atMs }) => formatTime(atMs) },
   {
     title: 'Change',
     width: 'minmax(24ch, 4fr)',

@@ -1,11 +1,20 @@
 import { plural } from '../../../util/format.js'
 
-/** Formats a time of day in the browser's time zone, such as `14:02:11.480`. */
+const two = (n: number): string => String(n).padStart(2, '0')
+
+/** Formats the browser's time zone at a time, such as `+09:00`, or `Z` for UTC. */
+export function formatZone(atMs: number): string {
+  const minutes = -Math.round(new Date(atMs).getTimezoneOffset())
+  if (minutes === 0) return 'Z'
+  const length = Math.abs(minutes)
+  return `${minutes < 0 ? '-' : '+'}${two(Math.floor(length / 60))}:${two(length % 60)}`
+}
+
+/** Formats a time of day in the browser's time zone, such as `14:02:11.480+09:00`. */
 export function formatTime(atMs: number): string {
   const at = new Date(atMs)
-  const two = (n: number) => String(n).padStart(2, '0')
   const ms = String(at.getMilliseconds()).padStart(3, '0')
-  return `${two(at.getHours())}:${two(at.getMinutes())}:${two(at.getSeconds())}.${ms}`
+  return `${two(at.getHours())}:${two(at.getMinutes())}:${two(at.getSeconds())}.${ms}${formatZone(atMs)}`
 }
 
 const TIME_UNITS = [
@@ -51,11 +60,17 @@ export function formatBytes(bytes: number): string {
   return `${unit === 0 || size >= 100 ? Math.round(size) : size.toFixed(1)} ${SIZE_UNITS[unit]}`
 }
 
-/** Formats a timestamp in the browser's time zone, such as `2026-01-31 14:30:05.123`. */
-export function formatTimestamp(atMs: number): string {
-  if (atMs < 0) return 'none'
-  const zoneMs = new Date(atMs).getTimezoneOffset() * 60_000
-  return new Date(atMs - zoneMs).toISOString().slice(0, -1).replace('T', ' ')
+/**
+ * Formats a timestamp in the browser's time zone, such as `2026-01-31 14:30:05.123+09:00`.
+ *
+ * @param isTime whether -1 is a time too, instead of a missing timestamp
+ */
+export function formatTimestamp(atMs: number, isTime = false): string {
+  if (atMs === -1 && !isTime) return 'none'
+  const local = new Date(atMs - Math.round(new Date(atMs).getTimezoneOffset()) * 60_000)
+  // A producer can set a timestamp beyond the range of dates.
+  if (Number.isNaN(local.getTime())) return String(atMs)
+  return local.toISOString().slice(0, -1).replace('T', ' ') + formatZone(atMs)
 }
 
 const MAX_LONG = '9223372036854775807'

@@ -27,7 +27,7 @@ export function LagChart({ history, lag, atMs }: LagPoint & { history: readonly 
         <polyline points={line} />
       </svg>
       <figcaption>
-        <strong>{formatNumber(lag)}</strong> {plural(lag, 'record')} of lag
+        <strong>{formatNumber(lag)}</strong> {plural(lag, 'offset')} of lag
         <small>
           {past}
           {highest > Math.max(1, lag, first.lag) && ` · peak: ${formatNumber(highest)}`}

@@ -4,6 +4,9 @@ import type { ResetStep } from '../../groups/reset.js'
 import { post } from '../api.js'
 import { Dialog } from '../components/dialog.js'
 import { Form, Select, TextField } from '../components/form.js'
+import { formatTimestamp, formatZone } from '../components/format.js'
+
+import { Warnings } from '../topics/warnings.js'
 
 const TARGETS = [
   ['earliest', 'Earliest offset'],
@@ -81,6 +84,7 @@ export function ResetDialog({ group, topics, onClose, onDone }: ResetDialogProps
         {to === 'offset' && <Offset value={offset} onValue={changed(setOffset)} />}
         {to === 'time' && <Time value={time} onValue={changed(setTime)} />}
         {steps && <Steps steps={steps} />}
+        <Warnings warnings={steps?.flatMap(({ warning }) => warning ?? []) ?? []} />
       </Form>
     </Dialog>
   )
@@ -101,12 +105,17 @@ const Offset = (props: TargetFieldProps) => (
   />
 )
 
+function zoneOf(time: string): string {
+  const zone = formatZone(time === '' ? Date.now() : new Date(time).getTime())
+  return zone === 'Z' ? 'UTC' : `UTC${zone}`
+}
+
 const Time = (props: TargetFieldProps) => (
   <TextField
     {...props}
     label="Time"
     type="datetime-local"
-    help="Resets to the first record at or after this time."
+    help={`Resets to the first record at or after this time. The time zone is ${zoneOf(props.value)}.`}
     required
   />
 )
@@ -118,14 +127,16 @@ const Steps = ({ steps }: { steps: readonly ResetStep[] }) => (
         <th>Partition</th>
         <th>Current offset</th>
         <th>New offset</th>
+        <th>Next record</th>
       </tr>
     </thead>
     <tbody>
-      {steps.map(({ topic, partition, from, to }) => (
+      {steps.map(({ topic, partition, from, to, timestampMs }) => (
         <tr key={partition}>
           <td>{`${topic}-${partition}`}</td>
           <td>{from === null ? 'none' : from}</td>
           <td>{to}</td>
+          <td>{timestampMs === null ? 'none' : formatTimestamp(timestampMs)}</td>
         </tr>
       ))}
     </tbody>

@@ -3,7 +3,7 @@ import type { CleanupForecast } from '../../log-files/cleanup-forecast.js'
 import type { LogDetail } from '../../log-files/log-detail.js'
 import { get, useQuery } from '../api.js'
 import { ErrorAlert, PropertyList, Tag } from '../components/display.js'
-import { formatBytes, formatTimestamp } from '../components/format.js'
+import { formatBytes, formatTimestamp, formatZone } from '../components/format.js'
 import { type Column, Table } from '../components/table.js'
 import { Tabs } from '../components/tabs.js'
 import { linkTo } from '../location.js'
@@ -37,7 +37,9 @@ const columns: readonly Column<SegmentView>[] = [
 ]
 
 const outlookText = ({ atMs, reason }: CleanupForecast): string =>
-  atMs === undefined ? reason : `${formatTimestamp(atMs).slice(0, 16)}, ${reason}`
+  atMs === undefined
+    ? reason
+    : `${formatTimestamp(atMs).slice(0, 16)}${formatZone(atMs)}, ${reason}`
 
 const OFFSETS = [
   ['logStartOffset', 'Log start offset'],

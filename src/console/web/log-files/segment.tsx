@@ -32,7 +32,7 @@ const columns: readonly Column<BatchView>[] = [
   },
   {
     title: 'Max timestamp',
-    width: '24ch',
+    width: '29ch',
     from: 860,
     cell: (batch) => formatTimestamp(batch.maxTimestampMs),
   },

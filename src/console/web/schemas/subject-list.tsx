@@ -52,7 +52,7 @@ const columns: readonly Column<SubjectOverview>[] = [
   {
     title: 'Last updated',
     sortBy: (row) => row.latest.timestamp,
-    width: '23ch',
+    width: '29ch',
     from: 860,
     cell: ({ latest }) => formatTimestamp(latest.timestamp),
   },

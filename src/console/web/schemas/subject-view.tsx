@@ -33,7 +33,7 @@ const columns: readonly Column<Version>[] = [
   {
     title: 'Registered',
     sortBy: (row) => row.timestamp,
-    width: '23ch',
+    width: '29ch',
     from: 360,
     cell: (each) => formatTimestamp(each.timestamp),
   },

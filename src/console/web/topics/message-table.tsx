@@ -68,8 +68,8 @@ const columnsOf = (
   { title: 'Offset', width: '10ch', align: 'right', cell: ({ offset }) => offset },
   {
     title: 'Timestamp',
-    width: '23ch',
-    from: 620,
+    width: '29ch',
+    from: 660,
     cell: ({ timestampMs }) => formatTimestamp(timestampMs),
   },
   {

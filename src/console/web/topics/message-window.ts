@@ -61,6 +61,11 @@ export class MessageWindow {
     )
   }
 
+  /** The offsets at which the selection starts. */
+  get starts(): Offsets {
+    return this.#starts
+  }
+
   /** The offsets at which the window ends. */
   get end(): Offsets | undefined {
     return this.#parts.at(-1)?.after

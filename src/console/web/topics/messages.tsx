@@ -1,5 +1,6 @@
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
+import type { TimeRange } from '../../../client/consumer/time-range.js'
 import type { Deserializers } from '../../topics/standard-deserializers.js'
 import type { TopicDetail } from '../../topics/topic-views.js'
 import { EmptyState, ErrorAlert } from '../components/display.js'
@@ -14,11 +15,13 @@ import { MessageTable, type MessageTableProps } from './message-table.js'
 import { NEWEST, PositionBar } from './position-bar.js'
 import { type Draft, Produce } from './produce.js'
 import { SearchStatus } from './search-status.js'
+import { TimeRangeStatus } from './time-range.js'
 import { Transfer } from './transfer.js'
-import { type Start, useFloor, useMessages } from './use-messages.js'
+import { isSearch, type Start, useFloor, useMessages } from './use-messages.js'
 import { type LinkedView, linkedView, type RecordPosition, useViewLink } from './view-link.js'
 
 const ALL = 'all'
+const ALL_TIMES: TimeRange = {}
 
 interface MessagesProps {
   readonly topic: string
@@ -33,26 +36,26 @@ export function Messages({ topic, detail, place, kafka }: MessagesProps) {
   const [conditions, setConditions] = useState(linked.conditions)
   const [withControl, setControl] = useState(place.query.markers === 'true')
   const position = usePosition(linked)
-  const { start, isLive, follow, goTo } = position
+  const { start, times, isLive, goTo } = position
   const [draft, setDraft] = useState<Draft>()
   const [last, setLast] = useState(place.query.last ?? '')
   const [deserializers, setDeserializers] = useState(linked.deserializers)
   const only = partition === ALL ? undefined : Number(partition)
   const floor = useFloor(topic, only, last)
-  const source = { topic, partition: only, floor: floor.value }
+  const source = { topic, partition: only, floor: floor.value, times }
   const selection = { ...source, conditions, withControl, deserializers }
   useViewLink(selection, position, last)
   const messages = useMessages(selection, start, isLive, () => goTo(NEWEST))
   const hasOptions = Boolean(last || withControl || deserializers.key || deserializers.value)
   const { run, error = floor.error } = messages
-  const isEmpty = run?.count === 0 && conditions.length === 0
+  const isEmpty = run?.count === 0 && !isSearch(selection)
   return (
     <>
       <div class="tools">
         {detail.partitions.length > 1 && (
           <PartitionSelect partition={partition} detail={detail} onChange={setPartition} />
         )}
-        <PositionBar isLive={isLive} onLive={follow} onGo={goTo} />
+        <PositionBar {...position} />
         <span class="gap" />
         <Transfer selection={selection} onImported={() => goTo(NEWEST)} />
         <button type="button" class="main" onClick={() => setDraft({})}>
@@ -66,11 +69,10 @@ export function Messages({ topic, detail, place, kafka }: MessagesProps) {
           <Checkbox label="Transaction markers" checked={withControl} onChecked={setControl} />
         </ViewOptions>
       </FilterForm>
+      <TimeRangeStatus times={times} onClear={position.clearTimes} />
       {error && <ErrorAlert error={error} />}
-      {run && conditions.length > 0 && (
-        <SearchStatus {...messages} run={run} onSearch={messages.searchOn} onStop={messages.stop} />
-      )}
-      {isEmpty && <NoRecords />}
+      {run && isSearch(selection) && <SearchStatus {...messages} run={run} />}
+      {isEmpty && <NoRecords times={times} />}
       {run && !isEmpty && (
         <MessageSplit
           detail={detail}
@@ -169,20 +171,25 @@ const MessageSplit = ({
   )
 }
 
-/** Tracks the position in the topic, starting at an offset or at the newest message. */
-function usePosition({ offset, selected: linkedRecord }: LinkedView) {
-  const [start, setStart] = useState<Start>(
-    offset === undefined ? NEWEST : { at: { offset }, direction: 'after' },
-  )
-  const [isLive, setLive] = useState(offset === undefined)
-  const [selected, setSelected] = useState(linkedRecord)
-  const goTo = (to: Start, chosen?: RecordPosition) => {
+/** Tracks the position in the topic and the selected time range. */
+function usePosition(linked: LinkedView) {
+  const { at } = linked
+  const [start, setStart] = useState<Start>(at === undefined ? NEWEST : { at, direction: 'after' })
+  const [times, setTimes] = useState(linked.times)
+  const [isLive, setLive] = useState(at === undefined)
+  const [selected, setSelected] = useState(linked.selected)
+  const select = (to: Start, range: TimeRange, chosen?: RecordPosition) => {
     setStart({ ...to })
+    setTimes(range)
     setSelected(chosen)
     setLive(to.direction === 'before')
   }
+  // A start time alone is a position, so another position replaces it.
+  const goTo = (to: Start, chosen?: RecordPosition) =>
+    select(to, times.untilMs === undefined ? ALL_TIMES : times, chosen)
   const follow = (isWanted: boolean) => (isWanted ? goTo(NEWEST) : setLive(false))
-  return { start, isLive, follow, selected, setSelected, goTo }
+  const clearTimes = () => select(start, ALL_TIMES)
+  return { start, times, isLive, follow, selected, setSelected, goTo, select, clearTimes }
 }
 
 interface PartitionSelectProps {
@@ -206,8 +213,8 @@ const PartitionSelect = ({ partition, detail, onChange }: PartitionSelectProps) 
   />
 )
 
-const NoRecords = () => (
-  <EmptyState title="No records">
+const NoRecords = ({ times }: { times: TimeRange }) => (
+  <EmptyState title={times.fromMs === undefined ? 'No records' : 'No records since that time'}>
     <p>
       <GlossaryText text="Produce a record here or from a client. New records appear automatically." />
     </p>

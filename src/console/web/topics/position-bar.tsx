@@ -1,44 +1,70 @@
-import { useState } from 'preact/hooks'
+import { useEffect, useState } from 'preact/hooks'
+import type { TimeRange } from '../../../client/consumer/time-range.js'
 import { Form, TextField } from '../components/form.js'
-import { parsePosition } from './parse-position.js'
+import { parseEndTime, parsePosition } from './parse-position.js'
+import { formatLimit } from './time-range.js'
 import type { Start } from './use-messages.js'
 
 export const NEWEST: Start = { at: { edge: 'newest' }, direction: 'before' }
 const OLDEST: Start = { at: { edge: 'oldest' }, direction: 'after' }
 
 interface PositionBarProps {
+  readonly times: TimeRange
   readonly isLive: boolean
-  readonly onLive: (isLive: boolean) => void
-  readonly onGo: (to: Start) => void
+  readonly follow: (isLive: boolean) => void
+  readonly goTo: (to: Start) => void
+  readonly select: (to: Start, times: TimeRange) => void
 }
 
-/** Controls for moving through a topic. */
-export const PositionBar = ({ isLive, onLive, onGo }: PositionBarProps) => (
+/** Controls for moving through a topic, and for selecting a time range. */
+export const PositionBar = ({ times, isLive, follow, goTo, select }: PositionBarProps) => (
   <>
-    <button type="button" onClick={() => onGo(OLDEST)}>
+    <button type="button" onClick={() => goTo(OLDEST)}>
       Oldest
     </button>
-    <GoTo onGo={onGo} />
-    <button type="button" onClick={() => onGo(NEWEST)}>
+    <div class="go">
+      <GoTo times={times} select={select} />
+    </div>
+    <button type="button" onClick={() => goTo(NEWEST)}>
       Newest
     </button>
-    <button type="button" aria-pressed={isLive} onClick={() => onLive(!isLive)}>
+    <button type="button" aria-pressed={isLive} onClick={() => follow(!isLive)}>
       Live
     </button>
   </>
 )
 
-function GoTo({ onGo }: { onGo: (to: Start) => void }) {
-  const [text, setText] = useState('')
-  const submit = () => onGo({ at: parsePosition(text, Date.now()), direction: 'after' })
+const textOf = (timeMs: number | undefined): string =>
+  timeMs === undefined ? '' : formatLimit(timeMs)
+
+function GoTo({ times, select }: Pick<PositionBarProps, 'times' | 'select'>) {
+  const [text, setText] = useState(textOf(times.fromMs))
+  const [until, setUntil] = useState(textOf(times.untilMs))
+  useEffect(() => {
+    if (times.untilMs === undefined) setUntil('')
+  }, [times.untilMs])
+  const submit = () => {
+    const nowMs = Date.now()
+    const at = text.trim() === '' ? OLDEST.at : parsePosition(text, nowMs)
+    const fromMs = 'timeMs' in at ? at.timeMs : undefined
+    const untilMs = until.trim() === '' ? undefined : parseEndTime(until, nowMs)
+    select({ at, direction: 'after' }, { fromMs, untilMs })
+  }
   return (
-    <Form action="Go" inline disabled={text === ''} onSubmit={submit}>
+    <Form action="Go" inline disabled={text === '' && until === ''} onSubmit={submit}>
       <TextField
         label="Offset or time"
         hideLabel
         placeholder="1200, 10m ago, 14:30"
         value={text}
         onValue={setText}
+      />
+      <TextField
+        label="End time"
+        hideLabel
+        placeholder="End time"
+        value={until}
+        onValue={setUntil}
       />
     </Form>
   )

@@ -4,6 +4,7 @@ import type { MessageRow } from '../../../record-io/display/message-row.js'
 import { originOf } from '../../../record-io/write/dead-letter-headers.js'
 import type { ProducedBatch } from '../../../record-io/write/produce-records.js'
 import type { SubjectsOverview } from '../../schemas/overview.js'
+import type { EditedPlan } from '../../topics/resend.js'
 import { get, post, useQuery } from '../api.js'
 import { Dialog } from '../components/dialog.js'
 import { Form, Select, TextField } from '../components/form.js'
@@ -39,9 +40,13 @@ export function Produce(props: ProduceProps) {
   const { partitions, draft, latest, onClose, onProduced } = props
   const [topic, setTopic] = useState(props.topic)
   const isSameTopic = topic === props.topic
-  const [partition, setPartition] = useState(String(draft.partition ?? ''))
   const subjects = useSubjects()
-  const [key, setKey] = useState<Typed>(draft.key ? typedOf(draft.key) : { kind: 'none', text: '' })
+  const originalKey: Typed = draft.key ? typedOf(draft.key) : { kind: 'none', text: '' }
+  const [key, setKey] = useState(originalKey)
+  const isKeyEdited = !isSameContent(key, originalKey)
+  const [chosen, setPartition] = useState<string>()
+  // The record's own partition is right for its key, whichever partitioner has selected it.
+  const partition = chosen ?? (isKeyEdited ? '' : String(draft.partition ?? ''))
   const [edited, setValue] = useState(draft.value && typedOf(draft.value))
   const value = edited ?? emptyValue(topic, subjects, latest)
   const [headers, setHeaders] = useState<readonly Header[]>(draft.headers ?? [])
@@ -50,12 +55,17 @@ export function Produce(props: ProduceProps) {
     const found = plainValueWarnings(value, `${topic}-value`, subjects)
     const record = {
       ...(await toRecord(key, value, headers, (message) => found.push(message))),
-      ...(partition === '' || !isSameTopic ? {} : { partition: Number(partition) }),
+      partition: partition === '' || !isSameTopic ? undefined : Number(partition),
     }
+    const plan = draft.key && (await planEdited(topic, record, isKeyEdited))
+    found.push(...(plan?.warnings ?? []).map((each) => `${each}.`))
     setWarnings(found)
     // The dialog closes after producing, so new warnings require a confirmation.
     if (found.some((each) => !warnings.includes(each))) return
-    const at = await produceRecord(topic, record)
+    const at = await produceRecord(topic, {
+      ...record,
+      partition: plan?.partition ?? record.partition,
+    })
     onClose()
     if (isSameTopic) onProduced(at)
     else navigate(linkTo(['topics', topic], { record: `${at.partition}-${at.offset}` }))
@@ -96,6 +106,14 @@ export function Produce(props: ProduceProps) {
     </Dialog>
   )
 }
+
+const isSameContent = (a: Typed, b: Typed): boolean =>
+  (['kind', 'text', 'subject', 'version', 'message'] as const).every(
+    (field) => a[field] === b[field] || (a.kind !== 'schema' && field === 'subject'),
+  )
+
+const planEdited = (topic: string, record: object, isKeyEdited: boolean): Promise<EditedPlan> =>
+  post(`${pathOf(topic)}/edited-record`, { records: [record], isKeyEdited })
 
 async function produceRecord(topic: string, record: object): Promise<ProducedBatch> {
   const path = `${pathOf(topic)}/records`

@@ -1,4 +1,5 @@
 import { useState } from 'preact/hooks'
+import type { TimeRange } from '../../../client/consumer/time-range.js'
 import type { ResendPreview, ResendResult } from '../../topics/resend.js'
 import { post, useQuery } from '../api.js'
 import { Dialog } from '../components/dialog.js'
@@ -7,13 +8,14 @@ import { Form, TextField } from '../components/form.js'
 import { formatCount } from '../components/format.js'
 import { linkTo } from '../location.js'
 import { ResumeField } from './resume-field.js'
+import { TimeRangeNote } from './time-range.js'
 import { pathOf } from './use-messages.js'
 import { Warnings } from './warnings.js'
 
 interface ResendProps {
   readonly topic: string
   /** The fields of the request that select the records. */
-  readonly selection: object
+  readonly selection: { readonly times?: TimeRange; readonly [field: string]: unknown }
   readonly onClose: () => void
 }
 
@@ -83,6 +85,7 @@ function Confirmation(props: ResendProps & { readonly preview: ResendPreview }) 
         Keys, values and headers are unchanged, and timestamps are new. The key selects the
         partition, as in the Java client. The records also remain in {topic}.
       </div>
+      <TimeRangeNote times={selection.times} />
       {uncommitted > 0 && (
         <div>This omits {formatCount(uncommitted, 'record')} of open or aborted transactions.</div>
       )}

@@ -4,28 +4,28 @@ import type { Direction, MessageWindow } from './message-window.js'
 interface SearchStatusProps {
   readonly run: MessageWindow
   readonly isSearching: boolean
-  readonly onSearch: (direction: Direction) => void
-  readonly onStop: () => void
+  readonly searchOn: (direction: Direction) => void
+  readonly stop: () => void
 }
 
 /** Shows the search progress, with buttons to continue or stop. */
-export const SearchStatus = ({ run, isSearching, onSearch, onStop }: SearchStatusProps) => (
+export const SearchStatus = ({ run, isSearching, searchOn, stop }: SearchStatusProps) => (
   <p class="tools" role="status">
     Found {formatNumber(run.count)} in {formatCount(run.scanned, 'offset')}.
     {run.absentFields.map((path) => ` No record tested has the field ${path}.`)}
     {run.warnings.map((warning) => ` ${warning}.`)}
     {isSearching && (
-      <button type="button" onClick={onStop}>
+      <button type="button" onClick={stop}>
         Stop
       </button>
     )}
     {!isSearching && !run.isAt('before') && (
-      <button type="button" onClick={() => onSearch('before')}>
+      <button type="button" onClick={() => searchOn('before')}>
         Search older records
       </button>
     )}
     {!isSearching && !run.isAt('after') && (
-      <button type="button" onClick={() => onSearch('after')}>
+      <button type="button" onClick={() => searchOn('after')}>
         Search newer records
       </button>
     )}

@@ -13,7 +13,8 @@ import { formatBytes, formatCount } from '../components/format.js'
 import { saveFile } from './files.js'
 import { Import } from './import.js'
 import { Resend } from './resend.js'
-import { bodyOf, pathOf, type Selection } from './use-messages.js'
+import { TimeRangeNote } from './time-range.js'
+import { bodyOf, isSearch, pathOf, type Selection } from './use-messages.js'
 import { Warnings } from './warnings.js'
 
 interface TransferProps {
@@ -34,7 +35,7 @@ export function Transfer({ selection, onImported }: TransferProps) {
         Import
       </button>
       <button type="button" onClick={() => setShown('resend')}>
-        {selection.conditions.length > 0 ? 'Resend matches' : 'Resend all'}
+        {resendLabel(selection)}
       </button>
       {shown === 'resend' && (
         <Resend
@@ -57,6 +58,11 @@ export function Transfer({ selection, onImported }: TransferProps) {
   )
 }
 
+function resendLabel(selection: Selection): string {
+  if (isSearch(selection)) return 'Resend matches'
+  return selection.times.fromMs === undefined ? 'Resend all' : 'Resend from here'
+}
+
 /** Export size limit, because the browser holds the file in memory until it is saved. */
 const MAX_FILE_BYTES = 512 * 1024 * 1024
 
@@ -64,6 +70,7 @@ interface Exported {
   readonly lines: string
   readonly count: number
   readonly after: Offsets
+  readonly starts: Offsets
   readonly ends: Offsets
   readonly warnings: readonly string[]
   readonly untested?: UntestedRecords
@@ -82,18 +89,18 @@ function Export({
     const parts: Blob[] = []
     const found = new Set<string>()
     let [count, bytes] = [0, 0]
-    let at: object = { edge: 'oldest' }
+    let next: object = { at: { edge: 'oldest' } }
     let isAtEnd = false
     let untested = NO_UNTESTED
     while (!isAtEnd && !isStopped.current && bytes < MAX_FILE_BYTES) {
-      const response = await post<Exported>(`${pathOf(topic)}/export`, { ...wanted, at })
+      const response = await post<Exported>(`${pathOf(topic)}/export`, { ...wanted, ...next })
       const part = new Blob([response.lines])
       parts.push(part)
       bytes += part.size
       count += response.count
       untested = mergeUntested(untested, response.untested)
       for (const warning of response.warnings) found.add(warning)
-      at = { offsets: response.after }
+      next = { at: { offsets: response.after }, starts: response.starts }
       isAtEnd = Object.entries(response.ends).every(([each, end]) => response.after[+each]! >= end)
       setStatus(`${formatCount(count, 'record')}, ${formatBytes(bytes)}`)
     }
@@ -115,10 +122,11 @@ function Export({
         <div>
           {conditions.length > 0
             ? `Exports the ${selection.floor ? 'last ' : ''}records in ${from} that match the filter.`
-            : `Exports ${selection.floor ? 'only the listed' : 'all'} records in ${from}.`}{' '}
+            : `Exports ${selection.floor ? 'only the listed' : 'the committed'} records in ${from}.`}{' '}
           The file includes the schemas that the records use. Import,{' '}
           <code>samsa start --seed</code> and tests can read it.
         </div>
+        <TimeRangeNote times={selection.times} />
         {status && <div role="status">{status}</div>}
         <Warnings warnings={warnings} />
       </Form>

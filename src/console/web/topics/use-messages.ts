@@ -1,10 +1,11 @@
 import { useEffect, useRef, useState } from 'preact/hooks'
+import type { TimeRange } from '../../../client/consumer/time-range.js'
 import type { Condition } from '../../../record-io/display/record-filter.js'
 import type { MessagePage } from '../../topics/message-page.js'
 import type { Offsets, Position } from '../../topics/positions.js'
 import type { Deserializers } from '../../topics/standard-deserializers.js'
 import { type ApiError, post, toApiError, useFeed, useQuery } from '../api.js'
-import { type Direction, MessageWindow } from './message-window.js'
+import { type Direction, type LoadPage, MessageWindow } from './message-window.js'
 
 /** The topic, partitions and filter to read. */
 export interface Selection {
@@ -16,7 +17,12 @@ export interface Selection {
   readonly withControl: boolean
   /** Hides the messages before these offsets. */
   readonly floor: Offsets | undefined
+  readonly times: TimeRange
 }
+
+/** Whether each record is tested, so that the number of rows is unknown. */
+export const isSearch = ({ conditions, times }: Selection): boolean =>
+  conditions.length > 0 || times.untilMs !== undefined
 
 /** Start position. A new object identity reloads the table. */
 export interface Start {
@@ -45,11 +51,13 @@ export const bodyOf = ({
   conditions,
   withControl,
   floor,
+  times,
   deserializers,
 }: Selection) => ({
   deserializers,
   conditions,
   floor,
+  times,
   ...(partition === undefined ? {} : { partitions: [partition] }),
   ...(withControl ? { withControl } : {}),
 })
@@ -89,8 +97,8 @@ export function useMessages(
   const [, setRevision] = useState(0)
   const [isSearching, setSearching] = useState(false)
   const searching = useRef<MessageWindow | undefined>(undefined)
-  const { topic, partition, conditions, withControl, floor, deserializers } = selection
-  const deps = [topic, partition, conditions, withControl, floor, deserializers, start]
+  const { topic, partition, conditions, withControl, floor, times, deserializers } = selection
+  const deps = [topic, partition, conditions, withControl, floor, times, deserializers, start]
 
   const fetchPage = (body: object, signal?: AbortSignal) =>
     post<MessagePage>(`${pathOf(topic)}/messages`, { ...bodyOf(selection), ...body }, { signal })
@@ -113,20 +121,22 @@ export function useMessages(
     setSearching(false)
   }
   useEffect(() => {
-    const load = (at: Position, direction: Direction) =>
-      fetchPage({ at, direction, max: PAGE_ROWS })
-    const next = new MessageWindow(load, conditions.length > 0, changed)
+    const load: LoadPage = (at, direction) =>
+      fetchPage({ at, direction, max: PAGE_ROWS, ...knownStarts(selection, next) })
+    const next = new MessageWindow(load, isSearch(selection), changed)
     void next.start(start.at, start.direction).then((index) => {
       if (index < 0 && next.end === undefined) return
       setShown((last) => ({ run: next, first: index, number: last.number + 1 }))
-      if (conditions.length > 0) void search(next, start.direction)
+      if (isSearch(selection)) void search(next, start.direction)
     })
     return () => {
       next.stop()
       stop()
     }
   }, deps)
-  const feedError = useLive(run, fetchPage, isLive, onBehind)
+  const fetchNew: FetchPage = (body, signal) =>
+    fetchPage({ ...body, ...knownStarts(selection, run!) }, signal)
+  const feedError = useLive(run, fetchNew, isLive, onBehind)
   return {
     run,
     first,
@@ -137,6 +147,10 @@ export function useMessages(
     stop,
   }
 }
+
+/** Saves the server the search for the start time. */
+const knownStarts = ({ times }: Selection, { starts }: MessageWindow) =>
+  times.fromMs === undefined ? {} : { starts }
 
 type FetchPage = (body: object, signal?: AbortSignal) => Promise<MessagePage>
 

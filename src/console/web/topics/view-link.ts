@@ -1,8 +1,10 @@
-// Stores the search and the selected record of the Records tab in the URL.
+// Stores the position, the search and the selected record of the Records tab in the URL.
 
 import { useLayoutEffect, useRef } from 'preact/hooks'
+import type { TimeRange } from '../../../client/consumer/time-range.js'
 import type { MessageRow } from '../../../record-io/display/message-row.js'
 import type { Condition } from '../../../record-io/display/record-filter.js'
+import type { Position } from '../../topics/positions.js'
 import type { Deserializers } from '../../topics/standard-deserializers.js'
 import { type ConsoleLocation, linkTo, parseLocation } from '../location.js'
 import type { Selection, Start } from './use-messages.js'
@@ -13,8 +15,15 @@ export interface LinkedView {
   readonly conditions: readonly Condition[]
   readonly deserializers: Deserializers
   readonly selected: RecordPosition | undefined
-  /** The offset at which the table starts; undefined for the newest records. */
-  readonly offset: number | undefined
+  readonly times: TimeRange
+  /** The start of the table; undefined for the newest records. */
+  readonly at: Position | undefined
+}
+
+/** Parses milliseconds or a date. The server rejects NaN. */
+function timeOf(text: string | undefined): number | undefined {
+  if (text === undefined) return undefined
+  return /^-?\d+$/.test(text) ? Number(text) : Date.parse(text)
 }
 
 /** Reads the view from a URL. The server rejects unknown places, operators and deserializers. */
@@ -32,15 +41,22 @@ export function linkedView({ query }: ConsoleLocation): LinkedView {
   const deserializers = { ...(key && { key }), ...(value && { value }) } as Deserializers
   const match = /^(\d+)-(\d+)$/.exec(query.record ?? '')
   const selected = match ? { partition: Number(match[1]), offset: Number(match[2]) } : undefined
+  const times = { fromMs: timeOf(query.from), untilMs: timeOf(query.until) }
+  const view = { conditions, deserializers, selected, times }
+  const timeMs = timeOf(query.time ?? query.from)
+  if (query.offset !== undefined) return { ...view, at: { offset: Number(query.offset) } }
+  if (timeMs !== undefined) return { ...view, at: { timeMs } }
+  if (query.until !== undefined) return { ...view, at: { edge: 'oldest' } }
   // A search that started at the selected record would omit the earlier matches.
-  const defaultOffset = conditions.length === 0 ? selected?.offset : undefined
-  const offset = query.offset === undefined ? defaultOffset : Number(query.offset)
-  return { conditions, deserializers, selected, offset }
+  return {
+    ...view,
+    at: conditions.length === 0 ? selected && { offset: selected.offset } : undefined,
+  }
 }
 
 /** Replaces the URL when the view changes, without a navigation. */
 export function useViewLink(
-  { topic, partition, conditions, deserializers, withControl }: Selection,
+  { topic, partition, conditions, deserializers, withControl, times }: Selection,
   { start, selected }: { readonly start: Start; readonly selected: RecordPosition | undefined },
   last: string,
 ): void {
@@ -53,6 +69,9 @@ export function useViewLink(
   const link = linkTo(['topics', topic], {
     partition,
     offset: 'offset' in start.at ? start.at.offset : undefined,
+    time: 'timeMs' in start.at && times.fromMs === undefined ? start.at.timeMs : undefined,
+    from: times.fromMs,
+    until: times.untilMs,
     last,
     ...Object.fromEntries(filter),
     keyFormat: deserializers.key,

@@ -2,7 +2,7 @@ import { configTexts } from '../../../admin/config-texts.js'
 import type { RecordView, TopicView } from '../../../admin/views.js'
 import { withBadRequestErrors } from '../../../http/http-error.js'
 import { type Route, route } from '../../../http/route.js'
-import { integer, oneOf } from '../../../http/schema.js'
+import { either, integer, oneOf, text } from '../../../http/schema.js'
 import { ConfigResourceType } from '../../../metadata/config/resource.js'
 import { withHeapLimit } from '../../../observe/inspect/topic-records.js'
 import {
@@ -19,13 +19,25 @@ import {
 import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
 import { parseWithRecords } from '../../../record-io/values/exact-records.js'
 import type { RecordSeed } from '../../../record-io/values/record-seed.js'
+import { withNumericTimes } from '../../api/query-times.js'
 import type { ControlContext } from '../context.js'
 import { decode, MAX_RECORDS, NewRecords, RecordPage } from '../models.js'
 import { stringifyRecords } from '../records-json.js'
 
+const time = (description: string) =>
+  either(
+    text(),
+    integer(),
+    `${description} An ISO 8601 date, or milliseconds since the Unix epoch.`,
+  )
+
 export const recordQuery = {
   partition: integer('Only this partition.', 0),
   from: integer('The start offset.', 0),
+  fromTime: time(
+    'Start each partition at its first record at or after this time. Without untilTime, later records with older timestamps are included.',
+  ),
+  untilTime: time('Only records whose timestamps are before this time, and not before fromTime.'),
   max: integer(
     `Maximum number of records per partition (default: ${DEFAULT_MAX_RECORDS}).`,
     1,
@@ -89,8 +101,9 @@ export const topicRoutes = (): readonly Route<ControlContext>[] => [
     query: recordQuery,
     responseSchema: RecordPage,
     stringify: stringifyRecords,
-    handle: async ({ context, params, query }) => {
+    handle: async ({ context, params, query: given }) => {
       const topic = existing(context, params.name!)
+      const query = await withBadRequestErrors(() => withNumericTimes(given))
       const { max = DEFAULT_MAX_RECORDS } = query
       return pageOf(
         await topic.records(withHeapLimit({ decode: false, ...query, max: max + 1 })),

@@ -12,6 +12,7 @@ import {
 } from '../../../operations/models.js'
 import type { WaitOptions } from '../../api/expectations.js'
 import { MAX_SETTLE_MS } from '../../api/processing-waits.js'
+import { withNumericTimes } from '../../api/query-times.js'
 import { WaitTimeoutError } from '../../checks/errors.js'
 import type { ControlContext } from '../context.js'
 import {
@@ -55,7 +56,8 @@ export const waitRoutes = (): readonly Route<ControlContext>[] => [
     responseSchema: Records,
     stringify: stringifyRecords,
     handle: async (call) => {
-      const { topic, count, ...options } = { decode: false, ...call.body }
+      const body = await withBadRequestErrors(() => withNumericTimes(call.body))
+      const { topic, count, ...options } = { decode: false, ...body }
       const { broker } = call.context
       const query = withHeapLimit(withDisconnectSignal(call, options))
       const waiting = broker.waitForMessages(topic, count, query)

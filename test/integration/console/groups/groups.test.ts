@@ -70,8 +70,8 @@ t.test('resets offsets unless the group has members', async (t) => {
     { partition: 1, from: null, to: 1 },
   ])
   assertMatch(t, await plan([0], { offset: 99 }), [{ to: 3 }])
-  assertMatch(t, await plan([0], { timestampMs: 1000n }), [{ to: 0 }])
-  assertMatch(t, await plan([0], { timestampMs: 1001n }), [{ to: 3 }])
+  assertMatch(t, await plan([0], { timeMs: 1000 }), [{ to: 0, timestampMs: 1000 }])
+  assertMatch(t, await plan([0], { timeMs: 1001 }), [{ to: 3, timestampMs: null }])
   await t.rejects(plan([7], FIRST), { code: 3 })
   await t.rejects(planReset(brokers, 'billing', 'none', undefined, FIRST), {
     code: 3,

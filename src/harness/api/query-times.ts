@@ -1,0 +1,20 @@
+import type { RecordQuery } from '../../admin/views.js'
+import type { NumericQuery } from '../../observe/inspect/topic-records.js'
+import { timestampMs } from '../../record-io/values/timestamp.js'
+
+/** Converts the times of a query to milliseconds. @throws TypeError if one is invalid */
+export const withNumericTimes = <Q extends RecordQuery>(query: Q): Q & NumericQuery => ({
+  ...query,
+  fromTime: parse('fromTime', query.fromTime),
+  untilTime: parse('untilTime', query.untilTime),
+})
+
+function parse(name: string, time: RecordQuery['fromTime']): number | undefined {
+  if (time === undefined) return undefined
+  // A URL has no numbers.
+  const timeMs = timestampMs(typeof time === 'string' && /^-?\d+$/.test(time) ? Number(time) : time)
+  if (timeMs !== undefined) return timeMs
+  throw new TypeError(
+    `${name} must be an ISO 8601 date or an integer of milliseconds since the Unix epoch, got ${time}`,
+  )
+}

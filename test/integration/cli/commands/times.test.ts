@@ -1,0 +1,147 @@
+// The rules for times at every entry point. The command simulation covers generated timestamps.
+import t, { type Test } from 'tap'
+import { runCommand } from '../../../../src/cli/run.js'
+import { startBroker } from '../../../../src/index.js'
+import { EVENTS, minute, writeEvents } from '../../../support/clients/event-times.js'
+
+const iso = (n: number): string => new Date(minute(n)).toISOString()
+const valuesOf = (records: readonly { value: string | null }[]) => records.map(({ value }) => value)
+
+async function start(t: Test) {
+  const topics = { t: { partitions: 2, configs: { 'retention.ms': '-1' } } }
+  const broker = await startBroker({
+    seed: { topics, groups: { g: { offsets: { t: 0 } } } },
+    controlPort: 0,
+  })
+  t.teardown(() => broker.close())
+  await writeEvents(broker.bootstrapServers, 't', EVENTS)
+  const run = async (line: string, target = ['-b', broker.bootstrapServers]) => {
+    const [name, ...args] = line.split(' ')
+    const lines: string[] = []
+    const notices: string[] = []
+    const notify = (notice: string) => void notices.push(notice)
+    const print = (each: string) => void lines.push(each)
+    const output = await runCommand(name!, [...args, ...target], {}, print, { notify })
+    return { lines: [...lines, ...output], notices }
+  }
+  const request = (path: string, body?: object) =>
+    fetch(`${broker.controlUrl}${path}`, {
+      ...(body && { method: 'POST', body: JSON.stringify(body) }),
+      headers: { 'content-type': 'application/json' },
+    })
+  const json = async (path: string, body?: object) =>
+    JSON.parse(await (await request(path, body)).text())
+  return { broker, run, request, json }
+}
+
+const CASES: readonly [from: number | undefined, until: number | undefined, values: string][] = [
+  [25, undefined, 'm30 m5 m50 m35 m20'],
+  [60, undefined, ''],
+  [undefined, 25, 'm0 m10 m5 m20'],
+  [5, 35, 'm10 m30 m5 m20'],
+  [35, 5, ''],
+]
+
+t.test('the commands, both APIs and the console select the same records', async (t) => {
+  const { broker, run, json } = await start(t)
+  for (const [from, until, values] of CASES) {
+    const expected = values.split(' ').filter(Boolean)
+    const [fromMs, untilMs] = [from, until].map((n) => (n === undefined ? undefined : minute(n)))
+    const options = [from && ` --from ${iso(from)}`, until && ` --until @${untilMs}`].join('')
+    t.strictSame((await run(`consume t -e${options}`)).lines, expected, options)
+
+    const query = { fromTime: fromMs && new Date(fromMs), untilTime: until && iso(until) }
+    t.strictSame(valuesOf(await broker.topic('t').records(query)), expected)
+    t.equal(await broker.topic('t').count(query), expected.length)
+    t.strictSame(valuesOf(await broker.waitForMessages('t', 0, query)), expected)
+    const search = [from && `fromTime=${iso(from)}`, until && `untilTime=${untilMs}`].join('&')
+    t.strictSame(valuesOf((await json(`/topics/t/records?${search}`)).records), expected)
+
+    const times = { fromMs, untilMs }
+    const file = await json('/console/api/topics/t/export', { at: { edge: 'oldest' }, times })
+    t.strictSame((file.lines.match(/(?<="value":")m\d+/g) ?? []).sort(), expected.toSorted())
+    t.strictSame(file.warnings, [])
+    t.equal((await json('/console/api/topics/t/resend', { times })).count, expected.length)
+  }
+})
+
+t.test('the pages of the control API keep the late records', async (t) => {
+  const { json } = await start(t)
+  const path = `/topics/t/records?partition=0&max=1&fromTime=${iso(25)}`
+  const { next } = await json(path)
+  t.strictSame(valuesOf((await json(`${path}&from=${next[0].from}`)).records), ['m5'])
+})
+
+t.test('an invalid time is an error', async (t) => {
+  const { broker, request } = await start(t)
+  const message = /^untilTime must be an ISO 8601 date/
+  await t.rejects(broker.topic('t').records({ untilTime: '2026-02-30' }), { message })
+  await t.rejects(broker.waitForMessages('t', 1, { untilTime: new Date('x') }), { message })
+  t.equal((await request('/topics/t/records?fromTime=soon')).status, 400)
+  t.equal((await request('/wait/messages', { topic: 't', count: 1, fromTime: 'x' })).status, 400)
+})
+
+t.test('a table merges the partitions by time, and late records are counted', async (t) => {
+  const { run } = await start(t)
+  const { lines, notices } = await run(`records t --from ${iso(25)}`)
+  t.strictSame(lines.join().match(/m\d+/g), ['m30', 'm5', 'm35', 'm20', 'm50'])
+  t.match(notices.join(), /includes 2 records older than 2026-01-15T10:25:00.000Z/)
+  const advice = /such as (.*)/.exec(notices[0]!)![1]
+  t.strictSame(await run(`consume t --from ${iso(25)} ${advice}`), {
+    lines: ['m30', 'm50', 'm35'],
+    notices: [],
+  })
+})
+
+t.test("a reset's preview has the timestamp of each next record", async (t) => {
+  const { run, json } = await start(t)
+  const rows = async (to: string) =>
+    (await run(`groups reset g --topic t --dry-run --to ${to}`)).lines
+      .slice(1)
+      .map((line) => line.split(/ +/).slice(2).join(' '))
+  t.strictSame(await rows(iso(25)), [`5 ${iso(30)}`, `0 ${iso(35)}`])
+  t.strictSame(await rows('2'), [`2 ${iso(30)}`, '2 -'])
+  const body = { topic: 't', partitions: [0], to: 'time', timestampMs: minute(25) }
+  t.strictSame((await json('/console/api/groups/g/plan', body)).steps, [
+    { topic: 't', partition: 0, from: 0, to: 5, timestampMs: minute(30) },
+  ])
+})
+
+t.test('a time of day is local, unless it is a plausible range of offsets', async (t) => {
+  const { broker, run } = await start(t)
+  const at = (hour: number, minutes: number) => new Date().setHours(hour, minutes, 0, 0)
+  const times = [at(9, 0), at(10, 0), at(10, 30), at(14, 10)]
+  const records = times.map((timestamp, i) => ({ timestamp, value: `${i}` }))
+  const configs = { 'message.timestamp.after.max.ms': '86400000' }
+  await broker.seed({ topics: { day: { configs, records } } })
+  const values = async (options: string) => (await run(`consume day -e ${options}`)).lines.join('')
+  t.equal(await values('--from 10:00'), '123')
+  t.equal(await values('--from=14:10'), '3')
+  t.equal(await values('--from 10:30 --until 14:10'), '2')
+  t.equal(await values('--from @10:30'), '23')
+  t.equal(await values('--until 9:30'), '0')
+  t.strictSame(await run('consume day --from 10:30'), {
+    lines: [],
+    notices: ['--from 10:30 is a range of offsets. For a time of day, write --from @10:30'],
+  })
+  t.strictSame(await run('consume day -o 1:10'), { lines: ['1', '2', '3'], notices: [] })
+})
+
+t.test('a missing partition is an error over either connection', async (t) => {
+  const { broker, run } = await start(t)
+  const message = 't has no partition 2'
+  await t.rejects(run('records t --partition 2'), { message })
+  await t.rejects(run('records t --partition 2', ['--control', broker.controlUrl!]), { message })
+})
+
+t.test("the console's topic search accepts patterns", async (t) => {
+  const { broker, json } = await start(t)
+  await broker.seed({ topics: { orders: {}, 'orders-dlt': {}, 'old-orders': {} } })
+  const find = async (search: string) =>
+    (await json(`/console/api/topics?search=${encodeURIComponent(search)}`)).topics.map(
+      ({ name }: { name: string }) => name,
+    )
+  t.strictSame(await find('Orders*'), ['orders', 'orders-dlt'])
+  t.strictSame(await find('*d?rs'), ['old-orders', 'orders'])
+  t.strictSame(await find('-'), ['old-orders', 'orders-dlt'])
+})

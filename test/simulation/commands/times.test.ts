@@ -1,0 +1,94 @@
+// Cases of times that the generated runs do not include.
+import t from 'tap'
+import type {
+  ListOffsetsRequest,
+  ListOffsetsResponse,
+} from '../../../src/protocol/schema/list-offsets.js'
+import { CommandCluster } from './cluster.js'
+import { samsa } from './command-process.js'
+import { refuse } from './disturbances.js'
+import { idOf, ModelTopic } from './model-topic.js'
+
+const SHAPE = { partitions: 1, replicas: 1, valueBytes: 10, hasKeys: false }
+const run = (cluster: CommandCluster, line: string) => samsa(cluster, line.split(' '))
+const idsIn = async (topic: ModelTopic) =>
+  (await topic.log()).map(({ value }) => idOf(value)).join()
+
+/** Creates the topic `t` with three transactions of two records. @returns the time of `r4` too */
+async function createTopic(cluster: CommandCluster) {
+  const topic = new ModelTopic(cluster, 't', SHAPE)
+  await topic.create()
+  for (let i = 0; i < 3; i++) await topic.append(0, 2, 'committed')
+  await cluster.sleep(500)
+  return { topic, time: `@${topic.written[4]!.timestamp}` }
+}
+
+t.test('a lookup that finds nothing does not make a trim delete newer records', (t) =>
+  CommandCluster.run(1, async (cluster) => {
+    const { topic, time } = await createTopic(cluster)
+    // Apache Kafka responds so if the matches of the first candidate segment have been deleted.
+    cluster.hooks.add((api, { request }, proceed) => {
+      if (api !== 'ListOffsets') return undefined
+      if ((request as ListOffsetsRequest).topics[0]!.partitions[0]!.timestamp < 0n) return undefined
+      return Promise.resolve(proceed()).then((response) => {
+        const [partition] = (response as ListOffsetsResponse).topics[0]!.partitions
+        Object.assign(partition!, { offset: -1, timestamp: -1n })
+        return response
+      })
+    })
+    t.equal((await run(cluster, `topics trim t --before ${time}`)).stderr, '')
+    t.equal(await idsIn(topic), 'r4,r5')
+  }),
+)
+
+t.test('a time after all records needs no fetch', (t) =>
+  CommandCluster.run(1, async (cluster) => {
+    await createTopic(cluster)
+    cluster.hooks.add((api) => void (api === 'Fetch' && t.fail('a fetch')))
+    const { exitCode, stdout } = await run(cluster, 'consume t -e --from 2100-01-01')
+    t.strictSame([exitCode, stdout], [0, ''])
+  }),
+)
+
+t.test('without the Read permission, a trim keeps too much, and warns', (t) =>
+  CommandCluster.run(1, async (cluster) => {
+    const { topic, time } = await createTopic(cluster)
+    cluster.hooks.add((api, exchange) =>
+      api === 'Fetch' ? refuse(exchange, 'TOPIC_AUTHORIZATION_FAILED') : undefined,
+    )
+    const { exitCode, stderr } = await run(cluster, `topics trim t --before ${time}`)
+    t.equal(exitCode, 0)
+    t.match(stderr, /warning: offset 2 of t-0 may be before .*TOPIC_AUTHORIZATION_FAILED/)
+    t.equal(await idsIn(topic), 'r2,r3,r4,r5')
+  }),
+)
+
+t.test('an open transaction causes a warning only if it hides a record of the range', (t) =>
+  CommandCluster.run(1, async (cluster) => {
+    const { topic, time } = await createTopic(cluster)
+    await topic.append(0, 1, 'open')
+    t.equal((await run(cluster, `consume t --until ${time}`)).stderr, '')
+    t.match((await run(cluster, 'consume t --until now')).stderr, /a transaction is open/)
+  }),
+)
+
+t.test('a resumed resend keeps the range of its relative times', (t) =>
+  CommandCluster.run(1, async (cluster) => {
+    await createTopic(cluster)
+    const target = new ModelTopic(cluster, 'target', {
+      ...SHAPE,
+      configs: { 'max.message.bytes': '110' },
+    })
+    await target.create()
+    let accepted = 0
+    cluster.hooks.add((api, exchange) =>
+      api === 'Produce' && accepted++ >= 1 ? refuse(exchange, 'POLICY_VIOLATION') : undefined,
+    )
+    const line = 'resend t --to target --from 5m --until now'
+    const [, token] = /--resume '?([^\s']+)/.exec((await run(cluster, line)).stderr)!
+    cluster.hooks.clear()
+    await cluster.sleep(300_000)
+    t.equal((await run(cluster, `${line} --resume ${token}`)).exitCode, 0)
+    t.equal(await idsIn(target), 'r0,r1,r2,r3,r4,r5')
+  }),
+)
