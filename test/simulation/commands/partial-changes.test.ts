@@ -86,6 +86,27 @@ t.test('topics purge names the partitions that it has emptied', (t) =>
   }),
 )
 
+t.test('topics trim names the partitions that it has trimmed', (t) =>
+  CommandCluster.run(1, async (cluster) => {
+    await createTopic(cluster)
+    fail(cluster, 'DeleteRecords', 2, 'TOPIC_AUTHORIZATION_FAILED')
+    const { stderr } = await run(cluster, 'topics trim t --before 1')
+    t.match(stderr, /\(trimmed: t-0; not trimmed: t-1 and t-2\)/)
+    t.equal((await samsa(cluster, ['export', 't'])).lines.length, 2)
+  }),
+)
+
+t.test('groups commit warns about an offset that a partition does not have', (t) =>
+  CommandCluster.run(1, async (cluster) => {
+    await createTopic(cluster)
+    t.match(await run(cluster, 'groups commit g t=1'), { exitCode: 0, stderr: '' })
+    t.match(await run(cluster, 'groups commit g t:0=0 t:1=2'), {
+      exitCode: 0,
+      stderr: /^samsa: warning: offset 2 is outside t-1, which ends at 1.*\n$/,
+    })
+  }),
+)
+
 t.test('several topics are checked before any is created or deleted', (t) =>
   CommandCluster.run(1, async (cluster) => {
     await createTopic(cluster)

@@ -24,6 +24,7 @@ import { isUnsignedInteger, parseKeyValue, UsageError } from '../../parsing/usag
 import { listOf, parsePosition, resemblesTimestamp } from '../../parsing/values.js'
 import { cell, partitionsText, table, tableWithNotes, timeText } from '../../terminal/table.js'
 import { notifyRepeated } from '../common/common-options.js'
+import { type GivenOffsets, outsideOffsetWarnings } from './outside-offsets.js'
 
 const MAX_LISTED = 3
 
@@ -65,7 +66,10 @@ export const groupCommands: readonly CommandForm[] = [
     run: async (call) => {
       const [group, ...commits] = call.args
       const given = parseOffsets(commits)
-      const json = await (await call.operations()).commitOffsets(group!, given)
+      const operations = await call.operations()
+      const warnings = await outsideOffsetWarnings(operations, given)
+      const json = await operations.commitOffsets(group!, given)
+      for (const warning of warnings) call.notify(`warning: ${warning}`)
       return commitOutput(json, `committed ${commits.join(' ')} for group ${group}`)
     },
   },
@@ -334,9 +338,7 @@ export function offsetOutput(json: Of<typeof CommittedOffset>) {
 }
 
 /** Parses offsets by topic and partition; a plain number applies to all partitions. @throws UsageError */
-function parseOffsets(
-  commits: readonly string[],
-): Readonly<Record<string, number | Readonly<Record<string, number>>>> {
+function parseOffsets(commits: readonly string[]): GivenOffsets {
   const byTopic = new Map<string, number | Record<string, number>>()
   for (const commit of commits) {
     const [where, text] = parseKeyValue('TOPIC=OFFSET', commit)

@@ -1,4 +1,5 @@
 import { Admin } from '../../../admin/admin.js'
+import { applyInOrder } from '../../../admin/changes.js'
 import { boundsOf, type Position, resolvePosition, searchWarning } from '../../../admin/position.js'
 import { partitionsIn } from '../../../client/metadata.js'
 import { partitionName } from '../../../protocol/topic-partition.js'
@@ -39,9 +40,11 @@ export async function trimTopic(call: CommandContext): Promise<CommandOutput> {
     partitions.push({ partition: bounds.partition, logStartOffset: found.offset })
   }
   const admin = new Admin(() => brokers)
-  for (const { partition, logStartOffset } of partitions) {
-    await admin.deleteRecords(topic, partition, logStartOffset)
-  }
+  const changes = partitions.map(({ partition, logStartOffset }) => ({
+    name: partitionName({ topic, partition }),
+    apply: () => admin.deleteRecords(topic, partition, logStartOffset),
+  }))
+  await applyInOrder('trimmed', changes)
   const target = only === undefined ? topic : partitionName({ topic, partition: only })
   const end = describe(position, place)
   return { json: { partitions }, lines: [cell(`deleted the records of ${target} before ${end}`)] }

@@ -1,0 +1,26 @@
+import type { Operations } from '../../../operations/operations.js'
+import { partitionName } from '../../../protocol/topic-partition.js'
+
+/** Offsets by topic and partition. A plain number applies to all partitions. */
+export type GivenOffsets = Readonly<Record<string, number | Readonly<Record<string, number>>>>
+
+/** Returns a warning for each committed offset from which a consumer cannot fetch. */
+export async function outsideOffsetWarnings(
+  operations: Operations,
+  given: GivenOffsets,
+): Promise<string[]> {
+  const warnings: string[] = []
+  for (const [topic, offsets] of Object.entries(given)) {
+    const { partitions } = await operations.topic(topic)
+    for (const { partition, logStartOffset: start, logEndOffset: end } of partitions) {
+      const offset = typeof offsets === 'number' ? offsets : offsets[partition]
+      if (offset === undefined || start === null || end === null) continue
+      if (start <= offset && offset <= end) continue
+      const bound = offset < start ? `starts at ${start}` : `ends at ${end}`
+      warnings.push(
+        `offset ${offset} is outside ${partitionName({ topic, partition })}, which ${bound}; a consumer will apply its auto.offset.reset`,
+      )
+    }
+  }
+  return warnings
+}
