@@ -44,7 +44,8 @@ export class Job {
     createInterface(this.#shell.stderr!).on('line', (line) => {
       const { pid, end, done } = JSON.parse(line)
       this.#pid ??= pid
-      this.end ??= end
+      // make 4.3 exits with 2 instead of ending by a signal, if its child ends at the same moment.
+      this.end ??= situation.caller === 'make' && end === 2 ? situation.signal : end
       if (done) this.#acknowledged++
     })
     t.teardown(() => this.#kill())
