@@ -59,7 +59,8 @@ export function selectsRegistryPath(selector: HttpSelector): boolean {
   const path = selector.slice(selector.indexOf('/')) as HttpSelector
   const [given, matches] = [path.split('/'), httpMatcher(path)]
   return REGISTRY_PATHS.flatMap((each) => [each, `/contexts/*${each}`]).some((served) => {
-    const example = served.split('/').map((part, i) => (part === ANY ? (given[i] ?? part) : part))
+    // A served path becomes an example when its wildcards take the selector's own values.
+    const example = served.split('/').map((part, i) => (part === ANY && given[i]) || part)
     return matches('GET', example.join('/'))
   })
 }

@@ -4,6 +4,7 @@ import { DeclaredState, type DeclaredTopic } from './declared-state.js'
 import type { LoadedSeed } from './loaded-seed.js'
 import {
   type SeededRecords,
+  type SeededSubject,
   type SeededTopic,
   type SeedHistory,
   SeedRecord,
@@ -45,18 +46,11 @@ export class SeedTracker {
         digest === undefined ? undefined : { digest, isComplete: false, firstOffsets: [] }
       this.#loading.add(name)
     }
-    for (const [name, { digest, compatibility }] of this.#declared.subjects) {
+    for (const [name, declared] of this.#declared.subjects) {
       const earlier = subjects.get(name)
-      const level = compatibility ?? earlier?.compatibility
-      if (!existing.subjects.has(name)) {
-        subjects.set(name, { digest, compatibility: level, isPending: true })
-      } else if (earlier?.isPending) {
-        // The latest version can be from the interrupted start.
-        subjects.set(name, { compatibility: level, isPending: true })
-      } else {
-        const isPending = earlier?.digest !== digest
-        subjects.set(name, { version: NO_VERSION, ...earlier, compatibility: level, isPending })
-      }
+      const compatibility = declared.compatibility ?? earlier?.compatibility
+      const progress = subjectProgress(existing.subjects.has(name), earlier, declared.digest)
+      subjects.set(name, { ...progress, compatibility })
     }
     for (const [id, digest] of this.#declared.groups) {
       if (!existing.groups.has(id) || !groups.has(id)) groups.set(id, digest)
@@ -112,6 +106,23 @@ export class SeedTracker {
 /** Marks a subject of which no version is known to come from a seed. */
 const NO_VERSION = 0
 
+/** Returns what is known about a subject before the seed with this digest is applied. */
+function subjectProgress(
+  exists: boolean,
+  earlier: SeededSubject | undefined,
+  digest: string | undefined,
+): SeededSubject {
+  // Any version of a new subject comes from this seed.
+  if (!exists) return { version: undefined, digest, isPending: true }
+  // The latest version can be from the interrupted start, whose seed is unknown.
+  if (earlier?.isPending) return { version: undefined, digest: undefined, isPending: true }
+  return {
+    version: earlier?.version ?? NO_VERSION,
+    digest: earlier?.digest,
+    isPending: earlier?.digest !== digest,
+  }
+}
+
 /** Returns a record's history without the topics and configs that no longer exist, or starts one. */
 export function openHistory(record: SeedRecord, running: LocalBrokers): SeedHistory {
   const { metadata } = running.services
@@ -141,8 +152,11 @@ export function trackRestoredTopics(running: LocalBrokers): void {
   for (const [name, topic] of record.history.topics) {
     topic.id = running.services.metadata.topicsByName.get(name)?.id ?? topic.id
     const restored = new Map(firstOffsetsOf(running, name))
-    for (const entry of topic.records?.firstOffsets ?? [])
-      entry[1] = restored.get(entry[0]) ?? entry[1]
+    if (topic.records === undefined) continue
+    topic.records.firstOffsets = topic.records.firstOffsets.map(([partition, offset]) => [
+      partition,
+      restored.get(partition) ?? offset,
+    ])
   }
   record.save()
 }

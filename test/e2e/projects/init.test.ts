@@ -51,18 +51,27 @@ async function mockRegistry(t: Test): Promise<number> {
   return (server.address() as AddressInfo).port
 }
 
-t.test('a copy starts, and has the same schemas and inherited settings', async (t) => {
+/** Runs `init` for a broker with one topic, and for the mock registry. */
+async function initFromSource(t: Test, flags = '') {
   const config = { 'message.max.bytes': '10000000', 'log.retention.hours': '1' }
   await using source = await startBroker({ profile: 'kafka', config, seed: { topics: { t: {} } } })
-  const machine = new Machine(t, { 'all/x': '', 'some/x': '' })
-  const line = `init --from ${source.bootstrapServers} --schema-registry ${await mockRegistry(t)}`
-  const written = (directory: string) =>
-    parse(readFileSync(machine.path(`${directory}/${FILE}`), 'utf8'))
-  t.match(await machine.run('all', line), {
+  const machine = new Machine(t, { 'all/x': '' })
+  const line = `init --from ${source.bootstrapServers} --schema-registry ${await mockRegistry(t)}${flags}`
+  const result = await machine.run('all', line)
+  return { machine, result, written: parse(readFileSync(machine.path(`all/${FILE}`), 'utf8')) }
+}
+
+t.test('a copy has the inherited settings, and reports what it changes or omits', async (t) => {
+  const { result, written } = await initFromSource(t)
+  t.match(result, {
     stderr: '',
     stdout: /instead of 3600000.*subject legacy.*default null.*subject dependent/s,
   })
-  t.strictSame(written('all').config, { 'message.max.bytes': '10000000', 'log.retention.ms': -1 })
+  t.strictSame(written.config, { 'message.max.bytes': '10000000', 'log.retention.ms': -1 })
+})
+
+t.test('a copy starts, and has the same schemas', async (t) => {
+  const { machine } = await initFromSource(t)
   t.ok(readdirSync(machine.path('all/schemas')).includes('_aux.v1.avsc'))
   await using copy = await startBroker({ project: machine.path(`all/${FILE}`) })
   const registry = new RemoteSchemas(copy.schemaRegistry!.url)
@@ -77,9 +86,16 @@ t.test('a copy starts, and has the same schemas and inherited settings', async (
   ])
   const { references } = await registry.source(await registry.version('42', 'latest'))
   t.equal(references[0]!.schema, MONEY.schema)
+})
 
-  await machine.run('some', `${line} --topics t`)
-  t.strictSame(Object.keys(written('some').seed.schemas), [':.dev:t-key', 't-value'])
+t.test('--topics also selects the subjects', async (t) => {
+  const { written } = await initFromSource(t, ' --topics t')
+  t.strictSame(Object.keys(written.seed.schemas), [':.dev:t-key', 't-value'])
+})
+
+t.test('an invalid registry URL is reported without its password', async (t) => {
+  await using source = await startBroker()
+  const machine = new Machine(t)
   const url = 'http://ada:100%secret@127.0.0.1:1'
   const { stderr } = await machine.run(
     '',

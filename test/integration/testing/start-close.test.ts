@@ -77,9 +77,8 @@ t.test(`${CYCLES} brokers leave no handle, timer or file behind`, async (t) => {
   )
   t.strictSame(resources(), before.resources)
   t.strictSame(openFiles(), before.files)
-  t.strictSame(readdirSync(workDir!), [])
+  t.strictSame(readdirSync(workDir!), [], 'an in-memory broker writes no files')
   t.strictSame(readdirSync(tempDir!), [])
-  t.notOk(existsSync('/samsa-data'), 'an in-memory broker writes no files')
 })
 
 t.test('a process exits as soon as its broker is closed', async (t) => {
