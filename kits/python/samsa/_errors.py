@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import re
 import sys
 import warnings
 from collections.abc import Mapping
@@ -12,8 +11,6 @@ from typing import Any, Optional
 from ._names import python_advice, python_options
 
 __tracebackhide__ = True
-
-SKIPPED_WRITES = re.compile(r"Group .* skipped .*, which this test wrote")
 
 
 class SamsaError(Exception):
@@ -46,12 +43,16 @@ def issue_warnings(result: Mapping[str, Any]) -> None:
     level, frame = 1, sys._getframe()
     while frame.f_back is not None and frame.f_globals.get("__name__", "").startswith(("samsa._", "contextlib")):
         level, frame = level + 1, frame.f_back
-    for message in result.get("warnings", []):
+    # An executable before 0.8.0 sends no levels.
+    findings = result.get("findings") or [{"level": "warning", "text": text} for text in result.get("warnings", [])]
+    for finding in findings:
         try:
-            warnings.warn(python_advice(message), SamsaWarning, stacklevel=level)
+            warnings.warn(python_advice(finding["text"]), SamsaWarning, stacklevel=level)
         except SamsaWarning as warning:
-            # Correct tests can cause the other warnings, so a general filter such as "-W error" only shows them.
-            if SKIPPED_WRITES.match(message) or _has_specific_error_filter(str(warning)):
+            # Correct tests can cause warnings, so a general filter such as "-W error" only shows them.
+            if finding["level"] == "mistake":
+                raise
+            if finding["level"] == "warning" and _has_specific_error_filter(str(warning)):
                 raise
             warnings.showwarning(warning, SamsaWarning, frame.f_code.co_filename, frame.f_lineno)
 

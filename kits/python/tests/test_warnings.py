@@ -12,6 +12,14 @@ def test_unread(samsa):
     samsa.wait_for_processed("billing", "orders")
 """
 
+NOTICE = """
+from samsa._errors import issue_warnings
+
+def test_notice():
+    text = "Group billing skipped orders-0@0, which this test wrote"
+    issue_warnings({"warnings": [text], "findings": [{"level": "notice", "text": text}]})
+"""
+
 
 @pytest.mark.parametrize(
     "action, outcomes",
@@ -55,3 +63,9 @@ def test_skipped_writes_follow_a_general_error_filter():
         join_and_commit(samsa)
         with pytest.raises(UserWarning, match="skipped orders-0@0"):
             samsa.wait_for_processed("billing")
+
+
+@pytest.mark.parametrize("action", ["error", "error::samsa.SamsaWarning"])
+def test_a_notice_never_fails(pytester, action):
+    pytester.makepyfile(test_notice=NOTICE)
+    pytester.runpytest_subprocess("-W", action).assert_outcomes(passed=1, warnings=1)

@@ -19,11 +19,16 @@ import {
 } from './condition-waiter.js'
 import { type Doubt, findDoubts } from './doubts.js'
 import type { IdleOptions, ProcessedOptions } from './expectations.js'
-import { consumedTopics, describeLag, type Evidence } from './remaining-lag.js'
+import {
+  consumedTopics,
+  describeLag,
+  describeSharedClientId,
+  type Evidence,
+} from './remaining-lag.js'
 import { describeSkipped, type SkipKind, type SkippedRecords } from './skipped-records.js'
 import type { TestGroup } from './test-groups.js'
 import type { TestTopic } from './test-topic.js'
-import type { Progress, TestWarnings, Warnings } from './test-warnings.js'
+import type { Progress, TestWarnings, WaitFinding } from './test-warnings.js'
 
 /** Covers a send that a handler starts before its commit, but does not await. */
 const DEFAULT_SETTLE_MS = 50
@@ -76,13 +81,13 @@ export class ProcessingWaits {
     groupId: string,
     topic?: string,
     options: ProcessedOptions = {},
-  ): Promise<Warnings> {
+  ): Promise<readonly WaitFinding[]> {
     const { waiter, records, removedMembers } = this.options
     const view = this.options.group(groupId)
     const what = `group ${groupId} to process ${topic ?? 'all its topics'}`
     waiter.checkOptions('waitForProcessed', options, { allowSkipped: true })
     checkAllowSkipped(options)
-    const warnings = await waiter.until(what, options, async (isLast) => {
+    const found = await waiter.until(what, options, async (isLast) => {
       const ends = records.ends()
       const absences = removedMembers.absences().filter((each) => each.groupId === groupId)
       const group = await view.describe()
@@ -96,23 +101,29 @@ export class ProcessingWaits {
         return pending(lag ? `a lag of ${lag}: nothing committed; ${text}` : text, offsets)
       }
       const behind = describeLag(this.options, { group, report }, topic)
-      if (behind !== undefined) return pending(behind, offsets)
       const all = [{ group, report }]
+      if (behind !== undefined) return pending(this.#withSharedId(behind, all, isLast), offsets)
       const doubts = findDoubts(this.options, all, absences, topic)
       return this.#finish(all, doubts, { ...options, ends, isLast })
     })
-    return this.#issue(warnings, options)
+    return this.#issue(found, options)
   }
 
   /** Adds the warnings about unread input. @throws TestWarningsError */
-  async #issue(found: Findings, { allowSkipped, groups }: IdleOptions): Promise<Warnings> {
+  async #issue(
+    found: Findings,
+    { allowSkipped, groups }: IdleOptions,
+  ): Promise<readonly WaitFinding[]> {
     const { warnings } = this.options
     const unread = await warnings.afterWait({ allowsUnread: allowSkipped || groups?.length === 0 })
     if (found.notices.length > 0) this.options.removedMembers.forgetLost()
-    const notices = warnings.notify(found.notices)
+    const advice = [...found.warnings, ...unread]
+    warnings.notify(found.notices)
+    warnings.issue(advice, warnings.failsTest, found.mistakes)
     return [
-      ...warnings.issue([...found.warnings, ...unread], warnings.failsTest, found.mistakes),
-      ...notices,
+      ...found.mistakes.map((text) => ({ level: 'mistake', text }) as const),
+      ...advice.map((text) => ({ level: 'warning', text }) as const),
+      ...found.notices.map((text) => ({ level: 'notice', text }) as const),
     ]
   }
 
@@ -130,7 +141,7 @@ export class ProcessingWaits {
     return areMissing ? `the subscribed topic ${subscribed[0]} does not exist` : undefined
   }
 
-  async idle(options: IdleOptions = {}): Promise<Warnings> {
+  async idle(options: IdleOptions = {}): Promise<readonly WaitFinding[]> {
     const { waiter, records, clock } = this.options
     waiter.checkOptions('waitForIdle', options, {
       groups: true,
@@ -145,7 +156,7 @@ export class ProcessingWaits {
     if (!Number.isInteger(settleMs) || settleMs < 0 || settleMs > MAX_SETTLE_MS) {
       throw new TypeError(`settleMs must be an integer from 0 to ${MAX_SETTLE_MS}, got ${settleMs}`)
     }
-    const warnings = await waiter.until('the application to be idle', options, async (isLast) => {
+    const found = await waiter.until('the application to be idle', options, async (isLast) => {
       const probe = { ...options, ends: records.ends(), isLast }
       let result = await this.#checkIdle(probe)
       // Short steps keep a stall of the event loop from using up the time.
@@ -158,7 +169,7 @@ export class ProcessingWaits {
       return result
     })
     records.idleAt = records.ends()
-    return this.#issue(warnings, options)
+    return this.#issue(found, options)
   }
 
   /**
@@ -189,10 +200,18 @@ export class ProcessingWaits {
         .map(({ transactionalId, state }) => `transaction ${transactionalId} is ${state}`),
       ...this.#growingTopics(active, ends).map((name) => `topic ${name} is being written`),
     ]
-    if (reasons.length > 0) return pending(listLast(reasons, String), reasons)
+    if (reasons.length > 0) {
+      return pending(this.#withSharedId(listLast(reasons, String), active, probe.isLast), reasons)
+    }
     const unconsumed = await this.#whyUnconsumed(active, probe)
     if (unconsumed) return pending(unconsumed, [unconsumed])
     return this.#finish(active, findDoubts(this.options, active, absences), probe)
+  }
+
+  /** At the timeout, names a shared client id first, because the lag that it causes is misleading. */
+  #withSharedId(summary: string, all: readonly Progress[], isLast: boolean): string {
+    const shared = isLast ? describeSharedClientId(this.options, all) : undefined
+    return shared === undefined ? summary : `${shared} The state is: ${summary}`
   }
 
   /** Explains why no group can have processed the test's records. The application may still be starting. */

@@ -1,5 +1,6 @@
 import type { DeliveryWatch } from '../../observe/watch/delivery-watch.js'
 import { partitionName } from '../../protocol/topic-partition.js'
+import { groupBy } from '../../util/group-by.js'
 import { listLast, MAX_LISTED } from '../checks/summaries.js'
 import type { PartitionEnd, TestRecords } from '../snapshot/test-records.js'
 import { formatOffset, subscriptionsOf } from './condition-waiter.js'
@@ -59,6 +60,29 @@ export function describeLag(
     ...unassigned.map((end) => `${partitionName(end)} ${reason}`),
   ]
   return `${total}: ${listLast(entries, String)}`
+}
+
+/** Reports open connections that may be a lagging group's, but started at different offsets of one partition. */
+export function describeSharedClientId(
+  { records, deliveryWatch }: Evidence,
+  all: readonly Progress[],
+): string | undefined {
+  const ends = new Map([...records.ends().values()].map((end) => [partitionName(end), end]))
+  for (const { group, report } of all) {
+    for (const lagging of [...report.offsets, ...report.uncommitted].filter(({ lag }) => lag)) {
+      const end = ends.get(partitionName(lagging))
+      const readers = end === undefined ? [] : deliveryWatch.readersOf(group.groupId, end)
+      const open = readers.filter(
+        ({ connection, position }) => connection.isOpen && position.runs.length > 0,
+      )
+      for (const [clientId, same] of groupBy(open, ({ connection }) => connection.clientId)) {
+        if (new Set(same.map(({ position }) => position.runs[0]!.from)).size < 2) continue
+        const id = clientId ? `share the client id ${clientId}` : 'have no client id'
+        return `consumers of ${lagging.topic} that ${id}, so the start of group ${group.groupId} is unknown. Give each group its own client id.`
+      }
+    }
+  }
+  return undefined
 }
 
 /** Whether a consumer after `assign()` started behind a partition's records, none of which are the test's. */

@@ -182,7 +182,8 @@ export function describeSkipped(
 ): string | undefined {
   const names = ranges.filter((each) => each.kind === kind).map(formatRange)
   if (names.length === 0) return undefined
-  const records = `${listed(names, MAX_LISTED)}, which this test ${kind === 'seeded' ? 'seeded' : 'wrote'}`
+  const list = listed(names, MAX_LISTED)
+  const records = `${list}, which this test ${kind === 'seeded' ? 'seeded' : 'wrote'}`
   const setting = type === 'share' ? 'share.auto.offset.reset' : 'auto.offset.reset'
   const start = `Without a committed offset, ${setting} decides where a consumer starts.`
   const sentences = {
@@ -190,8 +191,9 @@ export function describeSkipped(
     uncommitted: `skipped ${records}. ${start}`,
     committed: `skipped ${records}, and a later commit passed over them. ${start}`,
     obsolete: `skipped ${records}. Its consumer kept its position when the topic was recreated.`,
-    bypassed: `skipped ${records}: it committed a later offset without having fetched them.`,
-    abandoned: `may have skipped ${records}: it received them, but lost its position before a commit. ${start}`,
+    // The Python kit up to 0.7.0 takes "which this test wrote" for a mistake, so a notice must not have it.
+    bypassed: `skipped ${list} of this test: it committed a later offset without having fetched them.`,
+    abandoned: `may have skipped ${list} of this test: it received them, but lost its position before a commit. ${start}`,
     unproven: `is positioned after ${records}, and has not committed them. ${start}`,
   }[kind]
   return `Group ${groupId} ${sentences}`

@@ -29,6 +29,17 @@ const INSPECTION_ERRORS = [KafkaError, DecodeError, NotRunningError, BrokerFaile
 
 export type Warnings = readonly string[]
 
+/** A report of a completed wait. */
+export interface WaitFinding {
+  /**
+   * - `mistake`: a group has skipped records that the test wrote.
+   * - `warning`: a correct test can also cause it, but it fails a test with `failOnWarnings`.
+   * - `notice`: it never fails a test.
+   */
+  readonly level: 'mistake' | 'warning' | 'notice'
+  readonly text: string
+}
+
 export interface Progress {
   readonly group: GroupDescription
   readonly report: GroupReport
@@ -126,10 +137,9 @@ export class TestWarnings {
     return warnings
   }
 
-  /** Logs and returns notices. A correct test can cause them, so they never fail it. */
-  notify(notices: Warnings): Warnings {
+  /** Logs notices. A correct test can cause them, so they never fail it. */
+  notify(notices: Warnings): void {
     for (const each of notices) this.options.instruments.checks.advise(each, this.#scope)
-    return notices
   }
 
   /** Checks the test's input after a wait for its processing. */

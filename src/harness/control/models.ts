@@ -20,6 +20,7 @@ import {
   recordFields,
   recordModel,
 } from '../../operations/models.js'
+import type { WaitFinding } from '../api/test-warnings.js'
 import { faultKinds } from '../faults/check-spec.js'
 import type { FaultSpec } from '../faults/fault-spec.js'
 import { PROFILE_NAMES } from '../options/profiles.js'
@@ -96,27 +97,40 @@ export const NewRecords = object(
 
 export const SeedUpload = object({ id: text() })
 
-export const Entry = object({
-  number: integer('Sequence number of the request, starting at 1.'),
-  broker: integer('Node id of the broker that received the request.'),
-  api: text(),
-  version: integer(),
-  correlationId: integer(),
-  clientId: nullable(text()),
-  connection: text(),
-  listener: text(),
-  atMs: integer('Milliseconds since the Unix epoch.'),
-  outcome: nullable(
-    oneOf(['answered', 'unanswered', 'disconnected'], 'Null while the request is in flight.'),
-  ),
-  durationMs: nullable(number()),
-  errors: list(text()),
-  faults: list(integer('Id of a fault that fired on the request.')),
-  requestBytes: integer(),
-  responseBytes: integer(),
-  request: anyObject("The request body, with the protocol's field names."),
-  response: nullable(anyObject()),
-})
+export const Entry = object(
+  {
+    number: integer('Sequence number of the request, starting at 1.'),
+    broker: integer('Node id of the broker that received the request.'),
+    api: text(),
+    version: integer(),
+    correlationId: integer(),
+    clientId: nullable(text()),
+    connection: text(),
+    listener: text(),
+    atMs: integer('Milliseconds since the Unix epoch.'),
+    outcome: nullable(
+      oneOf(['answered', 'unanswered', 'disconnected'], 'Null while the request is in flight.'),
+    ),
+    durationMs: nullable(number()),
+    errors: list(text()),
+    faults: list(integer('Id of a fault that fired on the request.')),
+    requestBytes: integer(),
+    responseBytes: integer(),
+    request: anyObject("The request body, with the protocol's field names."),
+    response: nullable(anyObject()),
+  },
+  {
+    reasons: list(
+      object(
+        {
+          kind: text('Such as wrong-sequence.'),
+          message: text('Why the broker rejected the request.'),
+        },
+        { topic: text(), partition: integer() },
+      ),
+    ),
+  },
+)
 export type Entry = Of<typeof Entry>
 export const Entries = object(
   {
@@ -232,10 +246,19 @@ export const Seeded = object(
 
 export const warningFields = {
   warnings: list(text(), 'Reasons why a test may pass wrongly. Absent if there are none.'),
+  findings: list(
+    object({
+      level: oneOf(['mistake', 'warning', 'notice'], 'A notice must not fail a test.'),
+      text: text(),
+    }),
+    'The same warnings, with their levels.',
+  ),
 }
 export const DoneWithWarnings = object({ done: flag() }, warningFields)
+export const findingsModel = (findings: readonly WaitFinding[]) =>
+  findings.length > 0 ? { warnings: findings.map((each) => each.text), findings } : {}
 export const warningsModel = (warnings: readonly string[]) =>
-  warnings.length > 0 ? { warnings } : {}
+  findingsModel(warnings.map((warning) => ({ level: 'warning', text: warning })))
 
 export const ResetResult = object(
   {

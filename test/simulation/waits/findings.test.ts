@@ -72,7 +72,11 @@ for (const protocol of ['assign', 'classic'] as const) {
     await world.broker.topic('payments').produce('tea', 'cake')
     consume(world, { protocol }).skipsNext = true
     await world.broker.waitForProcessed('billing')
-    t.match(world.warnings.splice(0).join(), /skipped payments-0@0.*without having fetched/)
+    // Released Python kits fail on the words "which this test wrote".
+    t.match(
+      world.warnings.splice(0).join(),
+      /skipped payments-0@0 of this test.*without having fetched/,
+    )
     await world.broker.waitForProcessed('billing', { allowSkipped: true })
     t.strictSame(world.warnings, [])
   })
@@ -95,6 +99,17 @@ scenario('groups with one client id cannot share a delivery', async (t, world) =
   consume(world, { groupId: 'audit', offsetReset: 'latest' })
   await world.broker.waitForIdle({ groups: ['audit', 'billing'] })
   t.match(world.warnings.join(), /One of the groups audit and billing skipped payments-0@0/)
+})
+
+scenario('a timeout names a shared client id first', async (t, world) => {
+  await world.broker.topic('payments').produce('tea')
+  await world.broker.beginTest({ reset: 'none' })
+  consume(world)
+  consume(world, { groupId: 'audit', offsetReset: 'latest', commits: 'manual' })
+  const shared =
+    /saw instead: consumers of payments that share the client id billing.*own client id/
+  await t.rejects(world.broker.waitForIdle({ groups: ['audit', 'billing'] }), shared)
+  await t.rejects(world.broker.waitForProcessed('audit'), shared)
 })
 
 /** Returns the process of a stalled consumer that a reset has removed, beside a healthy group. */

@@ -32,6 +32,8 @@ export class Oracle {
   #lastValue = 0
   /** The services after assign() that were reconnecting when the topics were last recreated. */
   #disconnected: readonly Service[] = []
+  /** The services after assign() that ran during that reset, and have the client id of another group. */
+  #survivors: readonly Service[] = []
   /** The warnings of the current test. The broker does not log the same one twice in a row. */
   #reported: string[] = []
 
@@ -46,6 +48,14 @@ export class Oracle {
     const scope = await this.world.broker.beginTest({ reset })
     this.world.warnings.length = 0
     if (reset === 'all') {
+      this.#survivors = this.services.filter(
+        (each) =>
+          !each.joins &&
+          each.consumers.size > 0 &&
+          this.services.some(
+            (other) => other !== each && other.behaviour.clientId === each.behaviour.clientId,
+          ),
+      )
       this.#disconnected = this.services.filter(
         ({ joins, consumers }) =>
           !joins &&
@@ -211,6 +221,9 @@ export class Oracle {
     if (sought.size > 0 && missed.every(({ value }) => hasExited || received.has(value))) return
     // Its commit precedes its first fetch, as an admin client's does.
     if (this.#disconnected.includes(service)) return
+    // With a shared client id, a new connection hides that its commit is from before the reset.
+    const hasReconnected = [...service.consumers].some(({ process }) => process.hasReconnected)
+    if (this.#survivors.includes(service) && hasReconnected) return
     // Only its fetches show the topics of a consumer after assign(), which needs a distinct client id.
     if (!service.joins && service.topics.length > 1 && this.#isAmbiguous(service)) return
     // With a shared client id, the other group's deliveries can hide a skip.

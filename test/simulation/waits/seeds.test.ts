@@ -62,6 +62,7 @@ const FORMER_FAILURES = {
   'a rebalance hides a subscribed topic without a commit': 311668,
   "a test sets one topic's offsets, and another's are obsolete": 312348,
   'a consumer after assign() fetches and commits on a new connection': 313890,
+  "a consumer after assign() reconnects after a reset, with another group's client id": 800014,
 }
 for (const [name, seed] of Object.entries(FORMER_FAILURES)) {
   t.test(name, (t) => t.resolves(simulateSuite(seed)))

@@ -13,15 +13,16 @@ import {
 import type { WaitOptions } from '../../api/expectations.js'
 import { MAX_SETTLE_MS } from '../../api/processing-waits.js'
 import { withNumericTimes } from '../../api/query-times.js'
+import type { WaitFinding } from '../../api/test-warnings.js'
 import { WaitTimeoutError } from '../../checks/errors.js'
 import type { ControlContext } from '../context.js'
 import {
   DoneWithWarnings,
   Entry,
+  findingsModel,
   ShareRecords,
   shareRecordModel,
   shareRecordQuery,
-  warningsModel,
 } from '../models.js'
 import { stringifyRecords } from '../records-json.js'
 import { entryModel, journalFilter } from './journal.js'
@@ -38,7 +39,7 @@ const allowSkipped = flag(
   "Count the test's records before a consumer's start, or that no group reads, as processed.",
 )
 
-const done = (warnings: readonly string[]) => ({ done: true, ...warningsModel(warnings) })
+const done = (findings: readonly WaitFinding[]) => ({ done: true, ...findingsModel(findings) })
 
 const { api: _, ...filterOfRequest } = journalFilter
 
