@@ -120,6 +120,7 @@ export type {
   JournalError,
   JournalFilter,
   JournalOutcome,
+  JournalReason,
 } from './observe/journal-entry.js'
 export type { ApiName } from './protocol/api-keys.js'
 export type { ErrorName } from './protocol/errors.js'

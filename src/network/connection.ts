@@ -363,6 +363,8 @@ export class Connection implements SocketListener, LargeRequestReader {
       const event = reply.malformed
       this.owner.malformedLog.report(this.peer, { bytes: frame, hasSize: false, event, level })
     }
+    if (reply.rejected !== undefined)
+      this.owner.malformedLog.reportRejections(reply.rejected, frame)
     if (reply.isDoneWithBytes) this.owner.memory.release(frame)
     this.owner.inFlightBytesChanged(-request.bytes)
     while (this.#inFlight.first?.reply !== undefined) {

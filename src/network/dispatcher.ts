@@ -18,6 +18,7 @@ import { ErrorCode, KafkaError } from '../protocol/errors.js'
 import { credentialsOffset, withoutLengths } from '../protocol/mistakes/credentials.js'
 import { isRangeError } from '../util/realms.js'
 import {
+  addRejection,
   CLOSE_CONNECTION,
   type Handler,
   type HandlerResponse,
@@ -53,7 +54,9 @@ export interface Reply {
   /** Classifies `reason` or `loggedReason`. */
   readonly code?: RefusalCode | undefined
   /** The log message, if the request is malformed. */
-  readonly malformed?: string
+  readonly malformed?: string | undefined
+  /** The request, if it has rejections to log. */
+  readonly rejected?: RequestContext
 }
 
 export interface DispatcherOptions {
@@ -174,7 +177,7 @@ export class RequestDispatcher {
     this.#observe(context, request, response)
     const throttled =
       context.throttleTimeMs === 0 ? response : withThrottleTime(handler, context, response)
-    return withMalformed(this.#encode(handler, context, throttled), context)
+    return withLogEvents(this.#encode(handler, context, throttled), context)
   }
 
   #observeRequest(context: RequestContext, request: unknown): void {
@@ -206,7 +209,7 @@ export class RequestDispatcher {
       const throttled = withThrottleTime(handler, context, response)
       const reply = this.#encode(handler, context, throttled)
       chain.responded(exchange, throttled, reply.frame)
-      return withMalformed(reply, context)
+      return withLogEvents(reply, context)
     }
     const response = chain.run(exchange, handle, refuse)
     return response instanceof Promise ? response.then(finish) : finish(response)
@@ -265,6 +268,7 @@ export class RequestDispatcher {
       'Unexpected error handling request',
       details,
     )
+    addRejection(context, kafkaError)
     try {
       return handler.refuse(request, kafkaError, context)
     } catch (cause) {
@@ -375,8 +379,11 @@ export class RequestDispatcher {
   }
 }
 
-const withMalformed = (reply: Reply, { malformed }: RequestContext): Reply =>
-  malformed === undefined ? reply : { ...reply, malformed }
+function withLogEvents(reply: Reply, context: RequestContext): Reply {
+  const { malformed, rejections } = context
+  if (rejections !== undefined) return { ...reply, malformed, rejected: context }
+  return malformed === undefined ? reply : { ...reply, malformed }
+}
 
 /** Adds the throttle time to a response that has such a field. */
 function withThrottleTime(

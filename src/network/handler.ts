@@ -1,5 +1,6 @@
 import type { Message } from '../protocol/codec/index.js'
-import type { KafkaError } from '../protocol/errors.js'
+import type { ErrorCode, KafkaError } from '../protocol/errors.js'
+import { type RejectionReason, reasonOf } from '../protocol/rejection.js'
 import type { SaslAuthenticateResponse } from '../protocol/schema/sasl-authenticate.js'
 import type { SaslHandshakeResponse } from '../protocol/schema/sasl-handshake.js'
 
@@ -83,6 +84,18 @@ export interface FetchControl {
   onMustRespond: (() => void) | undefined
 }
 
+/** The failure of a request, or of one of its partitions. */
+export interface Rejection {
+  readonly code: ErrorCode
+  /** Undefined if the error code is all that the broker knows. */
+  readonly reason: RejectionReason | undefined
+  /** Undefined if the whole request has failed. */
+  readonly topic?: string | undefined
+  readonly partition?: number | undefined
+  /** The encoding mistake of a malformed batch. It is set later, unless the log's rate limit skips the analysis. */
+  mistake?: string | undefined
+}
+
 /** A request's header and connection state. */
 export interface RequestContext {
   readonly peer: Peer
@@ -107,11 +120,28 @@ export interface RequestContext {
   isDoneWithBytes?: boolean | undefined
   /** Set if the request's bytes are invalid although they decode. The server analyzes them and logs this message. */
   malformed?: string
+  /** See {@link addRejection}. */
+  rejections?: Rejection[]
   /** Set by an interceptor to fail partitions of a fetch. Returns the error code for a partition, if any. */
   refusePartition?: (topic: string | undefined, partition: number) => number | undefined
   fetchControl?: FetchControl
   /** Undefined while no quota is configured. */
   fetchQuota?: FetchQuota
+}
+
+/** Maximum number of rejections that are recorded for one request. */
+const MAX_REJECTIONS = 20
+
+/** Records why a request or a partition has failed, because the response may have only the error code. */
+export function addRejection(
+  context: RequestContext,
+  error: KafkaError,
+  topic?: string,
+  partition?: number,
+): void {
+  context.rejections ??= []
+  if (context.rejections.length === MAX_REJECTIONS) return
+  context.rejections.push({ code: error.code, reason: reasonOf(error), topic, partition })
 }
 
 /** Returned by a handler to send no response (Produce with acks=0). */

@@ -1,15 +1,25 @@
 import { LogRateLimiter } from '../env/log-rate-limiter.js'
 import type { Logger } from '../env/logger.js'
 import type { Clock } from '../env/time/clock.js'
+import { apiName } from '../protocol/api-keys.js'
 import { readInt32 } from '../protocol/big-endian.js'
+import { errorName } from '../protocol/errors.js'
 import { MAX_ANALYZED_BYTES } from '../protocol/mistakes/mistake.js'
-import type { Peer } from './handler.js'
+import { describeReason, type RejectionReason } from '../protocol/rejection.js'
+import type { Peer, Rejection, RequestContext } from './handler.js'
 
 const LIMITS = { periodMs: 10_000, maxMessages: 20 }
 /** Without a size prefix, a Produce request starts with its version, which reads as a size below this. */
 const TINY_SIZE = 14
 /** Minimum length of the input that is examined for a missing size prefix. */
 const MIN_SUSPECT_BYTES = 4 * TINY_SIZE + 1
+
+/** No client library causes these. An application can provoke the other rejections on purpose. */
+const PROTOCOL_MISTAKES: readonly RejectionReason['kind'][] = [
+  'append-time-flag',
+  'missing-transactional-flag',
+  'missing-transactional-id',
+]
 
 /** Tests whether the start of a frame looks like a Produce request without its size prefix. */
 export function mayLackSizePrefix(bytes: Buffer): boolean {
@@ -27,11 +37,14 @@ export interface SuspectRequest {
   readonly event: string
   /** The log level if no mistake explains the bytes. */
   readonly level: 'warn' | 'info' | 'debug'
+  /** Receives the mistake. */
+  readonly rejection?: Rejection
 }
 
-/** Analyzes and logs malformed requests, with a rate limit. The analysis loads on first use. */
+/** Analyzes and logs malformed requests, and logs rejected ones, with a rate limit. The analysis loads on first use. */
 export class MalformedLog {
   readonly #limiter: LogRateLimiter
+  readonly #rejectionLimiter: LogRateLimiter
   #previous: Promise<unknown> = Promise.resolve()
 
   constructor(
@@ -39,11 +52,33 @@ export class MalformedLog {
     private readonly clock: Clock,
   ) {
     this.#limiter = new LogRateLimiter(clock, LIMITS)
+    this.#rejectionLimiter = new LogRateLimiter(clock, LIMITS)
+  }
+
+  /** @param frame the request, without its size prefix */
+  reportRejections(context: RequestContext, frame: Buffer): void {
+    const { peer, connectionId, clientId, apiKey, rejections = [] } = context
+    for (const rejection of rejections) {
+      const { code, reason, topic, partition } = rejection
+      if (reason === undefined) continue
+      if (reason.kind === 'malformed-batch') {
+        const event = `Rejected a record batch: ${reason.violation}`
+        this.report(peer, { bytes: frame, hasSize: false, event, level: 'warn', rejection })
+        continue
+      }
+      const allowed = this.#rejectionLimiter.next(() => `${clientId} ${topic} ${reason.kind}`)
+      if (allowed === undefined) continue
+      const others = allowed.suppressed > 0 && { othersSince: allowed.suppressed }
+      this.logger[PROTOCOL_MISTAKES.includes(reason.kind) ? 'warn' : 'info'](
+        { connectionId, clientId, topic, partition, error: errorName(code), ...others },
+        `Rejected a ${apiName(apiKey)} request: ${describeReason(reason)}`,
+      )
+    }
   }
 
   report(
     { connectionId, clientAddress }: Peer,
-    { bytes, hasSize, event, level }: SuspectRequest,
+    { bytes, hasSize, event, level, rejection }: SuspectRequest,
   ): void {
     const { length } = bytes
     // A retry differs only in its correlation id.
@@ -58,6 +93,7 @@ export class MalformedLog {
       // Offsets count from the size prefix, as on the wire.
       const found = diagnoseFrame(copy, { hasSize, length, offset: hasSize ? 0 : 4 })
       const mistake = found?.mistake?.kind
+      if (rejection) rejection.mistake = found?.description
       const isExplained = mistake !== undefined || (found?.candidates.length ?? 0) > 0
       const fields = { connectionId, reason: found?.description, mistake, ...others }
       // A valid request of a version that is not served also arrives here.

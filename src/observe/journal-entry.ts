@@ -14,6 +14,16 @@ export type JournalOutcome =
 /** A Kafka error name, or a schema registry error code such as `42201`. */
 export type JournalError = ErrorName | `${number}`
 
+/** The reason for the rejection of a request, or of one of its partitions. */
+export interface JournalReason {
+  /** Such as `wrong-sequence`. */
+  readonly kind: string
+  readonly message: string
+  /** Omitted if the whole request was rejected. */
+  readonly topic?: string | undefined
+  readonly partition?: number | undefined
+}
+
 /**
  * A request and, once it completes, its response. For the schema registry, the request holds the
  * query and body, and the response holds the status and body.
@@ -51,6 +61,8 @@ export interface JournalEntry {
   readonly durationMs: number | undefined
   /** The distinct errors at any depth of the response. */
   readonly errors: readonly JournalError[]
+  /** Why the broker has rejected the request. Omitted if it has recorded no reason. */
+  readonly reasons?: readonly JournalReason[]
   /** Ids of the faults that affected the request. */
   readonly faults: readonly number[]
 }

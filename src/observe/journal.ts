@@ -14,6 +14,7 @@ import type { Exchange, Proceed, RequestInterceptor, SentResponse } from '../net
 import { ApiKey, apiName } from '../protocol/api-keys.js'
 import { SIZE_BYTES } from '../protocol/big-endian.js'
 import { nameMatcher, type OnPatternTimeout } from '../protocol/name-matcher.js'
+import { describeReason } from '../protocol/rejection.js'
 import type { FetchRequest, FetchResponse } from '../protocol/schema/fetch.js'
 import { RequestBuffer } from '../traffic/request-buffer.js'
 import { changesFetchSession, hasFailure, hasRecords, isRoutine } from '../traffic/routine.js'
@@ -65,6 +66,7 @@ class Entry implements JournalEntry {
   responseBytes = 0
   durationMs: number | undefined
   faults: readonly number[] = []
+  declare reasons?: NonNullable<JournalEntry['reasons']>
   #errors: readonly JournalError[] | undefined
   #senders: Senders | undefined
   #applied: Body | undefined
@@ -304,6 +306,10 @@ export class RequestJournal implements Journal, RequestInterceptor {
   responded({ context, handler }: Exchange, { response: sent, frame }: SentResponse): void {
     const entry = this.#inFlight.get(context)
     if (entry === undefined) return
+    const reasons = context.rejections?.flatMap(({ reason, topic, partition }) =>
+      reason ? { kind: reason.kind, message: describeReason(reason), topic, partition } : [],
+    )
+    if (reasons?.length) entry.reasons = reasons
     if (sent === NO_RESPONSE) this.#end(entry, 'unanswered')
     else if (sent === CLOSE_CONNECTION) this.#end(entry, 'disconnected')
     else {

@@ -4,6 +4,7 @@ import type { Clocks } from '../../env/time/clock.js'
 import { WorkBudget, yieldToEventLoop } from '../../env/time/scheduler.js'
 import type { MetadataImage } from '../../metadata/image.js'
 import {
+  addRejection,
   CLOSE_CONNECTION,
   type Handler,
   type HandlerResponse,
@@ -27,6 +28,7 @@ import {
   producerId,
 } from '../../protocol/records/index.js'
 import { TooLargeError } from '../../protocol/records/record-error.js'
+import { RejectionError } from '../../protocol/rejection.js'
 import { ProduceRequest, ProduceResponse } from '../../protocol/schema/produce.js'
 import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.js'
 import { MemoryFullError } from '../../storage/directories/memory-quota.js'
@@ -100,20 +102,9 @@ export const produce = (services: ProduceServices): Handler => {
       if (submitted === undefined) return produce.response()
       return submitted.then(() => produce.response())
     },
-    refuse: (request, error, context) => {
-      reportInvalidBatch(context, error)
-      return request.acks === 0 ? CLOSE_CONNECTION : { responses: errorResponses(request, error) }
-    },
+    refuse: (request, error) =>
+      request.acks === 0 ? CLOSE_CONNECTION : { responses: errorResponses(request, error) },
   })
-}
-
-/** Logs why a batch is invalid, because the response has only the error code. */
-function reportInvalidBatch(context: RequestContext, error: KafkaError): void {
-  const { code, message } = error
-  if (code !== ErrorCode.INVALID_RECORD && code !== ErrorCode.CORRUPT_MESSAGE) return
-  // An injected error has no message, and the response lists individual invalid records.
-  if (message === errorName(code) || error instanceof RecordValidationError) return
-  context.malformed = `Rejected a record batch: ${message}`
 }
 
 /** Authorizes the transactional id. Like Kafka, it scans all batches before any other check. */
@@ -130,7 +121,9 @@ function requireAllowed(
   }
   if (!isTransactional) return
   if (transactionalId === null) {
-    throw new KafkaError(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED)
+    throw new RejectionError(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, {
+      kind: 'missing-transactional-id',
+    })
   }
   requireTransactionalId(authorizer, context, AclOperation.WRITE, transactionalId)
 }
@@ -433,7 +426,7 @@ class Produce {
     partition: Partition | undefined,
   ): undefined {
     const error = asKafkaError(cause, this.services.logger, UNEXPECTED)
-    reportInvalidBatch(this.context, error)
+    addRejection(this.context, error, topic, response.index)
     const hasLeaderHints = this.context.apiVersion >= VERSION_WITH_LEADERS
     const { NOT_LEADER_OR_FOLLOWER } = ErrorCode
     if (hasLeaderHints && error.code === NOT_LEADER_OR_FOLLOWER && topic !== undefined) {

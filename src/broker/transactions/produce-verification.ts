@@ -4,6 +4,7 @@ import type {
 } from '../../coordinator/runtime/transaction.js'
 import type { Clock } from '../../env/time/clock.js'
 import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.js'
+import { type RejectionReason, reasonOf } from '../../protocol/rejection.js'
 import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.js'
 import type { Partition } from '../partition.js'
 import type {
@@ -29,7 +30,15 @@ const UNVERIFIABLE: ReadonlySet<ErrorCode> = new Set([
 export type VerifiedPartitions = ReadonlyMap<Partition, Verified>
 
 /** A transaction verification failure. Its message is included in the response. */
-export class VerificationError extends KafkaError {}
+export class VerificationError extends KafkaError {
+  constructor(
+    code: ErrorCode,
+    readonly reason: RejectionReason | undefined,
+    message?: string,
+  ) {
+    super(code, message)
+  }
+}
 
 export interface ProduceVerificationServices {
   readonly partitionsToTxn: AddPartitionsToTxnManager
@@ -101,22 +110,24 @@ function translateErrors(
   const translated = new Map<Partition, Verified>()
   for (const [partition, result] of verified) {
     const { error } = result
-    translated.set(
-      partition,
-      error === undefined ? result : { error: translate(error.code, operation) },
-    )
+    translated.set(partition, error === undefined ? result : { error: translate(error, operation) })
   }
   return translated
 }
 
-function translate(code: ErrorCode, operation: SupportedOperation): VerificationError {
+const NOT_ADDED: RejectionReason = { kind: 'partition-not-in-transaction' }
+
+function translate(error: KafkaError, operation: SupportedOperation): VerificationError {
+  const { code } = error
   if (code === ErrorCode.INVALID_TXN_STATE) {
-    return new VerificationError(code, 'Partition was not added to the transaction')
+    return new VerificationError(code, NOT_ADDED, 'Partition was not added to the transaction')
   }
+  if (code === ErrorCode.TRANSACTION_ABORTABLE) return new VerificationError(code, NOT_ADDED)
   const isConcurrent = code === ErrorCode.CONCURRENT_TRANSACTIONS && operation !== 'addPartition'
-  if (!UNVERIFIABLE.has(code) && !isConcurrent) return new VerificationError(code)
+  if (!UNVERIFIABLE.has(code) && !isConcurrent) return new VerificationError(code, reasonOf(error))
   return new VerificationError(
     ErrorCode.NOT_ENOUGH_REPLICAS,
+    undefined,
     'Unable to verify the partition has been added to the transaction. ' +
       `Underlying error: ${errorName(code)}`,
   )

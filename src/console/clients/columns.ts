@@ -33,9 +33,9 @@ export function columnsOf(
   )
   const requests = [
     ...exchanges.map(({ api, atMs }) => ({ api, ageMs: capture.nowMs - atMs })),
-    ...connections.flatMap(({ succeededMs, lastApiKey, lastMs }) => [
+    ...connections.flatMap(({ succeededApiKeys, succeededMs, lastApiKey, lastMs }) => [
       { api: apiName(lastApiKey), ageMs: nowMs - lastMs },
-      ...succeededMs.flatMap((ms, key) => ({ api: apiName(key), ageMs: nowMs - ms! })),
+      ...succeededApiKeys.map((key) => ({ api: apiName(key), ageMs: nowMs - succeededMs[key]! })),
     ]),
   ].flatMap(({ api, ageMs }) => (api === undefined ? [] : { api, ageMs: Math.max(0, ageMs) }))
   const topics = [

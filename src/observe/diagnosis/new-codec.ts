@@ -9,24 +9,65 @@ import {
 } from '../../protocol/records/batch.js'
 import { COMPRESSION_NAMES } from '../../protocol/records/compression.js'
 import type { TopicPartition } from '../../protocol/topic-partition.js'
+import { COMMAND_CLIENT_ID } from './checks/failure-recovery.js'
 import type { Evidence } from './evidence.js'
 import type { Reader } from './history-view.js'
 import { mayLackCodecs } from './remedies/consumers.js'
 import { libraryOf } from './remedies/libraries.js'
 
 const CODEC_SEARCH_BYTES = 256 * 1024
+/** Maximum number of a consumer's partitions that are searched for a codec that it has. */
+const MAX_SEARCHED_PARTITIONS = 10
 
-/** Returns a codec of the last delivery that the library may lack, unless the consumer has read it before. */
+/** Returns a codec of the last delivery that the library may lack, unless the consumer has read it in any partition. */
 export async function newCodec(
-  { topic, partition }: TopicPartition,
+  place: TopicPartition,
   { connection, read }: Reader,
-  { brokers }: Evidence,
+  evidence: Evidence,
 ): Promise<string | undefined> {
-  if (!mayLackCodecs(libraryOf(connection))) return undefined
-  const codecsAt = async (offset: number, maxBytes: number): Promise<readonly number[]> => {
-    const leader = brokers.leader(topic, partition)
+  if (connection.clientId === COMMAND_CLIENT_ID || !mayLackCodecs(libraryOf(connection)))
+    return undefined
+  const delivered = await codecsAt(place, read.deliveredOffset, CODEC_SEARCH_BYTES, evidence)
+  let codecs = delivered.filter((each) => each > CompressionType.GZIP)
+  const passed = [read, ...connection.reads.filter((each) => each !== read)].flatMap((each) => {
+    const other = { topic: evidence.history.topicName(each.topic), partition: each.partition }
+    const offset =
+      each === read ? each.deliveredOffset : reachedOffset(other, each, connection, evidence)
+    return offset > each.startOffset ? { other, offset } : []
+  })
+  for (const { other, offset } of passed.slice(0, MAX_SEARCHED_PARTITIONS)) {
+    if (codecs.length === 0) break
+    const known = await codecsAt(other, offset - 1, 1, evidence)
+    codecs = codecs.filter((each) => !known.includes(each))
+  }
+  return codecs.length === 0 ? undefined : COMPRESSION_NAMES[codecs[0]!]
+}
+
+/** Returns the highest offset that a consumer has fetched or committed. */
+function reachedOffset(
+  { topic, partition }: TopicPartition,
+  read: Reader['read'],
+  { clientId }: Reader['connection'],
+  { consumed }: Evidence,
+): number {
+  const own = consumed.find(
+    (each) =>
+      each.topic === topic &&
+      each.partition === partition &&
+      each.owners.at(-1)?.connection.clientId === clientId,
+  )
+  return Math.max(read.highestFetchOffset, own?.committed ?? 0)
+}
+
+async function codecsAt(
+  { topic, partition }: TopicPartition,
+  offset: number,
+  maxBytes: number,
+  { brokers }: Evidence,
+): Promise<readonly number[]> {
+  try {
     const { records } = await fetchPartition(
-      leader,
+      brokers.leader(topic, partition),
       { topic, partition, offset },
       { isolation: 'read_uncommitted', maxBytes },
     )
@@ -34,16 +75,9 @@ export async function newCodec(
     return [...batchesOf(records)]
       .filter((at) => magic(records, at) === MAGIC_V2)
       .map((at) => compressionType(records, at))
-  }
-  try {
-    const known =
-      read.startOffset < read.deliveredOffset ? await codecsAt(read.deliveredOffset - 1, 1) : []
-    const delivered = await codecsAt(read.deliveredOffset, CODEC_SEARCH_BYTES)
-    const codec = delivered.find((each) => each > CompressionType.GZIP && !known.includes(each))
-    return codec === undefined ? undefined : COMPRESSION_NAMES[codec]
   } catch (error) {
     // The records may have been deleted since.
-    if (error instanceof KafkaError) return undefined
+    if (error instanceof KafkaError) return []
     throw error
   }
 }

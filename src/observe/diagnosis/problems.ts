@@ -61,14 +61,21 @@ function rankOf(note: Problem): number {
   return NOTE_ORDER.includes(note.rule) ? NOTE_ORDER.indexOf(note.rule) : NOTE_ORDER.length
 }
 
+const distinct = <T>(values: readonly T[]): T[] => [...new Set(values)]
+
 function problemOf(id: string, same: readonly SubjectFinding[], evidence?: Evidence): Problem {
   const first = same[0]!
-  const rule: Rule = { ...RULES[first.rule], ...first.advice }
-  const { title, cause } = rule
   const { tone } = first
+  // The findings can have different recorded reasons.
+  const rules = same.map(({ advice }): Rule => ({ ...RULES[first.rule], ...advice }))
+  const titles = distinct(rules.map((each) => each.title))
+  const title = titles.length === 1 ? titles[0]! : RULES[first.rule].title
+  const cause = distinct(rules.map((each) => each.cause)).join(' ')
   const targetOptions = evidence === undefined ? [] : targetOptionsOf(evidence)
-  const remedy = writeRemedy(rule.remedy, factsOf(same, evidence), targetOptions)
-  const groups = [...new Set(same.flatMap(({ subject }) => subject.groups))]
+  const facts = factsOf(same, evidence)
+  const remedies = distinct(rules.map((each) => each.remedy))
+  const remedy = distinct(remedies.map((each) => writeRemedy(each, facts, targetOptions))).join(' ')
+  const groups = distinct(same.flatMap(({ subject }) => subject.groups))
   const findings = same.map(({ subject, advice, facts, ...finding }) => finding)
   return { id, rule: first.rule, tone, title, ...first.subject, groups, cause, remedy, findings }
 }
@@ -85,6 +92,6 @@ function explains(cause: Problem, symptom: Problem): boolean {
 function withSymptoms(cause: Problem, symptoms: readonly Problem[]): Problem {
   // An absorbed note adds nothing to its cause.
   const all = [cause, ...symptoms.filter(isProblem)].flatMap(({ findings }) => findings)
-  const distinct = new Map(all.map((each) => [each.text, each]))
-  return { ...cause, findings: [...distinct.values()].slice(0, MAX_EVIDENCE) }
+  const byText = new Map(all.map((each) => [each.text, each]))
+  return { ...cause, findings: [...byText.values()].slice(0, MAX_EVIDENCE) }
 }

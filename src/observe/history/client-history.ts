@@ -11,6 +11,7 @@ import {
 import type { RefusalCode } from '../../network/refusal-code.js'
 import type { RequestObserver } from '../../network/request-observer.js'
 import { ApiKey, apiName } from '../../protocol/api-keys.js'
+import { errorName } from '../../protocol/errors.js'
 import { fetchingReplica } from '../../protocol/fetch-replica.js'
 import type { CreateTopicsResponse } from '../../protocol/schema/create-topics.js'
 import type { DeleteTopicsResponse } from '../../protocol/schema/delete-topics.js'
@@ -118,7 +119,7 @@ export class ClientHistory implements RequestObserver {
     connection.hasProduced ||= apiKey === ApiKey.Produce
     connection.maxThrottleMs = Math.max(context.throttleTimeMs, connection.maxThrottleMs)
     if (sent === CLOSE_CONNECTION) {
-      this.#addUnanswered(connection, request as Partial<ProduceRequest>)
+      this.#addUnanswered(connection, request as Partial<ProduceRequest>, context)
       return
     }
     const message = sent instanceof PooledResponse ? sent.message : sent
@@ -172,8 +173,10 @@ export class ClientHistory implements RequestObserver {
     }
     if (hasError(response)) return false
     if (context.apiKey === ApiKey.EndTxn) {
-      if ((request as EndTxnRequest).committed) connection.commits++
+      const { committed, producerId, producerEpoch } = request as EndTxnRequest
+      if (committed) connection.commits++
       else connection.aborts++
+      if ('producerEpoch' in response) connection.endedProducer = `${producerId}:${producerEpoch}`
     }
     connection.lookups.addResponse(context.apiKey, request, response, connection.lastMs)
     this.members.add(connection, request, response)
@@ -183,14 +186,14 @@ export class ClientHistory implements RequestObserver {
   #addUnanswered(
     connection: ConnectionHistory,
     { acks, topicData }: Partial<ProduceRequest>,
+    { rejections: [rejection] = [] }: RequestContext,
   ): void {
     const api = apiName(connection.lastApiKey)!
     const [only, other] = topicData ?? []
     const topic = only && !other ? bounded(only.name || only.topicId) : undefined
+    const detail = `a write with acks=0 was rejected${rejection ? ` with ${errorName(rejection.code)}` : ''}`
     const cause: FailureEvent =
-      acks === 0
-        ? { refusal: 'unacknowledged-write', detail: 'a write with acks=0 was rejected' }
-        : {}
+      acks === 0 ? { refusal: 'unacknowledged-write', detail, rejection } : {}
     this.failures.add(connection, { api, topic, ...cause })
   }
 

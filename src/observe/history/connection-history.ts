@@ -56,6 +56,8 @@ export class ConnectionHistory {
   /** The numbers of its successful EndTxn requests. */
   commits = 0
   aborts = 0
+  /** The `ID:EPOCH` that its last EndTxn request has replaced with a new epoch (KIP-890). */
+  endedProducer: string | undefined
   readonly fetches = new FetchTracker()
   /** The limits of its latest Fetch. */
   minBytes = 0
@@ -78,6 +80,11 @@ export class ConnectionHistory {
     readonly openedMs: number,
   ) {
     this.lastMs = openedMs
+  }
+
+  /** The keys of the APIs that have succeeded. */
+  get succeededApiKeys(): number[] {
+    return [...this.succeededMs.keys()].filter((apiKey) => this.succeededMs[apiKey] !== undefined)
   }
 
   get reads(): readonly ReadHistory[] {

@@ -1,8 +1,13 @@
-import type { RequestContext } from '../../network/handler.js'
+import type { Rejection, RequestContext } from '../../network/handler.js'
 import type { RefusalCode } from '../../network/refusal-code.js'
 import { type ApiName, apiName } from '../../protocol/api-keys.js'
 import { type ErrorName, errorName } from '../../protocol/errors.js'
-import { HEADER_SIZE, recordsCount } from '../../protocol/records/batch.js'
+import {
+  HEADER_SIZE,
+  producerEpoch,
+  producerId,
+  recordsCount,
+} from '../../protocol/records/batch.js'
 import type { ProduceRequest } from '../../protocol/schema/produce.js'
 import { isExpectedError } from '../../traffic/routine.js'
 import { bounded, evictOldest } from './bounds.js'
@@ -24,7 +29,6 @@ const APIS_WITH_SAFE_MESSAGES: ReadonlySet<string> = new Set([
   'ShareGroupHeartbeat',
   'StreamsGroupHeartbeat',
 ])
-const SAFE_RECORD_ERROR = /^(Compacted topic|Timestamp) /
 const TRANSACTION_KEY_TYPE = 1
 
 /** An error response, or a connection that the broker closed. */
@@ -41,6 +45,9 @@ export interface FailureEvent {
   readonly groupId?: string | undefined
   readonly transactionalId?: string | undefined
   readonly detail?: string | undefined
+  readonly rejection?: Rejection | undefined
+  /** The producer id and epoch of the request, as `ID:EPOCH`. */
+  readonly producer?: string | undefined
   /** Whether SCRAM failed before the password was checked. */
   readonly hasRepeatedNonce?: boolean | undefined
   /** The rejected batch of a Produce request. */
@@ -84,6 +91,7 @@ export class RecentFailures {
       principal,
       api,
       error ?? detail,
+      event.rejection?.reason?.kind,
       topic,
       groupId,
       transactionalId,
@@ -136,7 +144,8 @@ interface Fields {
   readonly errorCode?: number
   readonly partitionErrorCode?: number
   readonly errorMessage?: string | null
-  readonly recordErrors?: readonly { readonly batchIndexErrorMessage: string | null }[]
+  readonly producerId?: number
+  readonly producerEpoch?: number
   readonly index?: number
   readonly name?: string | null
   readonly topic?: string
@@ -181,7 +190,7 @@ function* failedParts(part: Fields, outer: Fields): Iterable<Fields> {
 
 /** Returns the distinct errors of a response, except those that occur in normal operation. */
 export function failuresIn(
-  { apiKey, principal, peer }: RequestContext,
+  { apiKey, principal, peer, rejections }: RequestContext,
   request: object,
   response: object,
 ): readonly FailureEvent[] {
@@ -194,6 +203,7 @@ export function failuresIn(
     const topic = optional(part.name || part.topic || part.topicName || part.topicId)
     const groupId = optional(isTransactionKey ? undefined : (part.groupId ?? part.key))
     const transactionalId = part.transactionalId || part.v3AndBelowTransactionalId
+    const batch = api === 'Produce' ? batchOf(request as ProduceRequest, part) : undefined
     events.set(`${error} ${topic} ${groupId}`, {
       api,
       error,
@@ -203,12 +213,20 @@ export function failuresIn(
       transactionalId: optional(isTransactionKey ? part.key : transactionalId),
       detail: optional(detailOf(api, error, part)),
       hasRepeatedNonce: api === 'SaslAuthenticate' && peer.login?.hasRepeatedNonce,
-      batch: api === 'Produce' ? batchOf(request as ProduceRequest, part) : undefined,
+      batch: batch && { bytes: batch.length, records: recordsCount(batch, 0) },
+      producer: batch
+        ? `${producerId(batch, 0)}:${producerEpoch(batch, 0)}`
+        : `${part.producerId}:${part.producerEpoch}`,
+      rejection: rejections?.find((each) => isRejectionOf(each, part)),
     })
     if (events.size === MAX_ERRORS) break
   }
   return [...events.values()]
 }
+
+const isRejectionOf = ({ code, topic, partition }: Rejection, part: Fields): boolean =>
+  code === part.errorCode &&
+  (partition === undefined || (partition === part.index && topic === (part.name || topic)))
 
 const optional = (text: string | null | undefined): string | undefined =>
   text ? bounded(text) : undefined
@@ -219,15 +237,13 @@ function detailOf(api: ApiName, error: ErrorName, part: Fields): string | null |
     return `the listener enables ${part.mechanisms?.join(', ')}`
   if (error === 'INVALID_SESSION_TIMEOUT') return `it requested ${part.sessionTimeoutMs} ms`
   if (error === 'INVALID_TRANSACTION_TIMEOUT') return `it requested ${part.transactionTimeoutMs} ms`
-  const recordError = part.recordErrors?.[0]?.batchIndexErrorMessage ?? ''
-  return SAFE_RECORD_ERROR.test(recordError) ? recordError : undefined
+  return undefined
 }
 
-function batchOf({ topicData }: ProduceRequest, part: Fields): FailureEvent['batch'] {
+function batchOf({ topicData }: ProduceRequest, part: Fields): Buffer | undefined {
   const topic = topicData.find(({ name, topicId }) =>
     name ? name === part.name : topicId === part.topicId,
   )
   const batch = topic?.partitionData.find(({ index }) => index === part.index)?.records
-  if (!batch || batch.length < HEADER_SIZE) return undefined
-  return { bytes: batch.length, records: recordsCount(batch, 0) }
+  return batch && batch.length >= HEADER_SIZE ? batch : undefined
 }

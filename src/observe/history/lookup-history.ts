@@ -19,6 +19,7 @@ const GROUP_KEY_TYPE = 0
 
 /** The first result of each kind of ListOffsets request for a partition. */
 export interface ListedOffsets {
+  readonly topic: string
   earliest?: number
   latest?: number
   byTimestamp?: number
@@ -143,7 +144,8 @@ export class LookupHistory {
     for (const { name: topic, partitions } of response.topics) {
       for (const { partitionIndex: partition, offset } of partitions) {
         const name = partitionName({ topic, partition })
-        const listed = this.listed.get(name) ?? this.#addOffset(this.listed, name, {})
+        const listed =
+          this.listed.get(name) ?? this.#addOffset(this.listed, name, { topic: bounded(topic) })
         if (listed === undefined) return
         const timestamp = timestamps.get(name)
         if (timestamp === EARLIEST) listed.earliest ??= offset

@@ -41,6 +41,8 @@ export interface MemberHistory {
   assignedMs: number
   /** The number of assignments that it has received. */
   assignments: number
+  /** The member epoch and the size of its latest assignment, in the consumer protocol. */
+  assignmentVersion?: string
   /** The group leader at its latest join. */
   leaderId?: string
   /** Its topics. They are recorded only for the assignor of kafkajs. */
@@ -164,7 +166,11 @@ export class MemberHistories {
       topic: topicId,
       partitions,
     }))
-    if (assignment !== undefined) assign(member, assignment)
+    if (assignment === undefined || member === undefined) return
+    // The coordinator repeats the assignment in response to each heartbeat that has all fields.
+    const version = `${response.memberEpoch} ${assignment.flatMap((each) => each.partitions).length}`
+    if (version !== member.assignmentVersion) assign(member, assignment)
+    member.assignmentVersion = version
   }
 
   #addCommit(

@@ -100,6 +100,7 @@ export class RegistryValidator implements SchemaValidator {
     this.#warn(`Rejected a batch for topic ${topic}: ${errors[0]!.reason}`)
     throw new RecordValidationError(
       ErrorCode.INVALID_RECORD,
+      { kind: 'schema-violation' },
       errors.map(({ index, reason }) => ({ batchIndex: index, batchIndexErrorMessage: reason })),
     )
   }

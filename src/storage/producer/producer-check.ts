@@ -1,6 +1,7 @@
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import {
   baseSequence,
+  incrementSequence,
   isControl,
   isTransactional,
   NO_PRODUCER_EPOCH,
@@ -9,6 +10,7 @@ import {
 } from '../../protocol/records/batch.js'
 import { endTxnMarkerCoordinatorEpoch } from '../../protocol/records/control-records.js'
 import { type LogRecord, recordsOf } from '../../protocol/records/record.js'
+import { describeReason, RejectionError } from '../../protocol/rejection.js'
 import { AppendOrigin, type TransactionContext } from '../log/log.js'
 import type { ProducerEntry } from './producer-entry.js'
 import type { Verification } from './transaction-verification.js'
@@ -50,8 +52,9 @@ export function checkProducerBatch(batches: Buffer, at: number, check: ProducerC
     checkSequence(epoch, baseSequence(batches, at), check)
   }
   if (entry !== undefined && entry.currentTxnFirstOffset >= 0 && !isTransactional(batches, at)) {
-    throw new KafkaError(
+    throw new RejectionError(
       ErrorCode.INVALID_TXN_STATE,
+      { kind: 'missing-transactional-flag' },
       `producer ${entry.producerId} has a transaction open and sent a batch outside of it`,
     )
   }
@@ -60,8 +63,9 @@ export function checkProducerBatch(batches: Buffer, at: number, check: ProducerC
 /** @throws KafkaError INVALID_PRODUCER_EPOCH */
 export function requireCurrentEpoch(entry: ProducerEntry, epoch: number): void {
   if (epoch >= entry.epoch) return
-  throw new KafkaError(
+  throw new RejectionError(
     ErrorCode.INVALID_PRODUCER_EPOCH,
+    { kind: 'stale-epoch', current: entry.epoch, received: epoch },
     `producer ${entry.producerId} wrote with epoch ${epoch}, but its current epoch is ${entry.epoch}`,
   )
 }
@@ -94,8 +98,9 @@ function requireTransaction(
   if (entry !== undefined) requireCurrentEpoch(entry, epoch)
   if (!requiresVerification || isControl(batches, at)) return
   if (context.guard !== undefined && context.guard === verification?.guard) return
-  throw new KafkaError(
+  throw new RejectionError(
     ErrorCode.INVALID_TXN_STATE,
+    { kind: 'partition-not-in-transaction' },
     `a batch of producer ${producerId(batches, at)} is not part of an ongoing transaction`,
   )
 }
@@ -139,20 +144,20 @@ function checkSequence(
   if (verification !== undefined) {
     // With an epoch bump per transaction, a producer without batches must start at sequence 0.
     const isMissingFirst = verification.supportsEpochBump && sequence !== 0 && !entry?.lastBatch
-    if (isMissingFirst || sequence > verification.lowestSequence) {
-      throw outOfOrder(`sequence ${sequence} before ${verification.lowestSequence}`, entry)
+    if (isMissingFirst) throw outOfOrder(0, sequence, true)
+    if (sequence > verification.lowestSequence) {
+      throw outOfOrder(verification.lowestSequence, sequence, false)
     }
   }
   // An unknown producer may start at any sequence, because retention may have deleted its batches.
   if (entry === undefined || entry.epoch === NO_PRODUCER_EPOCH) return
-  if (epoch === entry.epoch ? entry.isNextSequence(sequence) : sequence === 0) return
-  throw outOfOrder(
-    `sequence ${sequence} after ${entry.lastSequence} of epoch ${entry.epoch}`,
-    entry,
-  )
+  const isFirst = epoch !== entry.epoch
+  if (isFirst ? sequence === 0 : entry.isNextSequence(sequence)) return
+  const expected = isFirst ? 0 : incrementSequence(entry.lastSequence, 1)
+  throw outOfOrder(expected, sequence, isFirst || !entry.lastBatch)
 }
 
-function outOfOrder(detail: string, entry: ProducerEntry | undefined): KafkaError {
-  const producer = entry === undefined ? 'a new producer' : `producer ${entry.producerId}`
-  return new KafkaError(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, `${producer} sent ${detail}`)
+function outOfOrder(expected: number, received: number, isFirst: boolean): KafkaError {
+  const reason = { kind: 'wrong-sequence', expected, received, isFirst } as const
+  return new RejectionError(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, reason, describeReason(reason))
 }

@@ -2,6 +2,7 @@ import type { Executor, Job } from '../../env/threads/executor.js'
 import { KafkaError } from '../../protocol/errors.js'
 import { MAX_BUFFERED_BYTES } from '../../protocol/records/compression.js'
 import { TooLargeError } from '../../protocol/records/record-error.js'
+import { RejectionError } from '../../protocol/rejection.js'
 import {
   canReadInline,
   MAX_INLINE_DECOMPRESSED_BYTES,
@@ -114,6 +115,8 @@ async function prepareInWorker(executor: Executor, input: BatchToPrepare): Promi
 function restoreErrorClass(error: Error & Partial<TooLargeError & RecordValidationError>): Error {
   if (error instanceof KafkaError || typeof error.code !== 'number') return error
   if (error.maxBytes !== undefined) return new TooLargeError(error.maxBytes)
-  if (error.recordErrors === undefined) return new KafkaError(error.code, error.message)
-  return new RecordValidationError(error.code, error.recordErrors)
+  const { code, reason, message, recordErrors } = error
+  if (reason === undefined) return new KafkaError(code, message)
+  if (recordErrors === undefined) return new RejectionError(code, reason, message)
+  return new RecordValidationError(code, reason, recordErrors)
 }

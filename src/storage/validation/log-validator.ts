@@ -1,4 +1,4 @@
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import { ErrorCode } from '../../protocol/errors.js'
 import {
   baseOffset,
   baseSequence,
@@ -31,7 +31,8 @@ import { buildBatch } from '../../protocol/records/builder.js'
 import { compressStream, decompressStream } from '../../protocol/records/compression.js'
 import { rewriteRecords, withCompression } from '../../protocol/records/recompression.js'
 import { recordsOf } from '../../protocol/records/record.js'
-import { corrupt, invalid } from '../../protocol/records/record-error.js'
+import { corrupt, invalid, malformedBatch } from '../../protocol/records/record-error.js'
+import { RejectionError } from '../../protocol/rejection.js'
 import type { ValidationConfig } from './record-check.js'
 import { type CheckedRecords, mustRebuild, type RecordRules } from './record-check.js'
 
@@ -92,7 +93,7 @@ export function validateRequest(produceVersion: number, records: Buffer | null):
   if (produceVersion < ZSTD_MIN_PRODUCE_VERSION) {
     requireKnownCompression(compressionType(records, 0))
     if (compressionType(records, 0) === CompressionType.ZSTD) {
-      throw new KafkaError(
+      throw malformedBatch(
         ErrorCode.UNSUPPORTED_COMPRESSION_TYPE,
         `${requestsOf(produceVersion)} are not allowed to use ZStandard compression`,
       )
@@ -140,7 +141,7 @@ export function applyRules(
   if (inPlace && compressionType(batch, 0) !== CompressionType.NONE && !consecutive) {
     // Kafka tries to rebuild such a batch and fails, because it skipped the keys and values. It
     // does not check the offsets in an uncompressed batch.
-    throw new KafkaError(
+    throw malformedBatch(
       ErrorCode.UNKNOWN_SERVER_ERROR,
       `The offsets of a compressed batch have gaps in topic partition ${topicPartition}`,
     )
@@ -175,8 +176,9 @@ export function rebuildBatch(
     ? recompress(validated, type, level, content)
     : rewrite(validated, type, level)
   if (rebuilt.length > maxMessageBytes) {
-    throw new KafkaError(
+    throw new RejectionError(
       ErrorCode.MESSAGE_TOO_LARGE,
+      { kind: 'batch-too-large', bytes: rebuilt.length, maxBytes: maxMessageBytes },
       `The recompressed record batch is ${rebuilt.length} bytes, ` +
         `which exceeds the maximum configured value of ${maxMessageBytes}.`,
     )
@@ -265,7 +267,7 @@ function nextBatchSize(records: Buffer, at: number): number {
   if (version < 0 || version > MAGIC_V2) throw corrupt(`Invalid magic found in record: ${version}`)
   // The total size overflows an int32, which makes Kafka fail.
   if (length + LOG_OVERHEAD > MAX_INT32) {
-    throw new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR, `Record size ${length} is too large`)
+    throw malformedBatch(ErrorCode.UNKNOWN_SERVER_ERROR, `Record size ${length} is too large`)
   }
   return length + LOG_OVERHEAD > left ? -1 : length + LOG_OVERHEAD
 }
@@ -284,8 +286,9 @@ function checkEnvelope(
     )
   }
   if (size > config.maxMessageBytes) {
-    throw new KafkaError(
+    throw new RejectionError(
       ErrorCode.MESSAGE_TOO_LARGE,
+      { kind: 'batch-too-large', bytes: size, maxBytes: config.maxMessageBytes },
       `The record batch size in the append to ${topicPartition} is ${size} bytes ` +
         `which exceeds the maximum configured value of ${config.maxMessageBytes}).`,
     )
@@ -300,7 +303,7 @@ function checkEnvelope(
 
 function requireKnownCompression(type: number): void {
   if (type <= CompressionType.ZSTD) return
-  throw new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR, `Unknown compression type id: ${type}`)
+  throw malformedBatch(ErrorCode.UNKNOWN_SERVER_ERROR, `Unknown compression type id: ${type}`)
 }
 
 const rangeOf = (batch: Buffer): string => `[0, ${lastOffsetDelta(batch, 0)}]`

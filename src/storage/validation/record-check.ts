@@ -10,7 +10,7 @@ import {
   timestampType,
 } from '../../protocol/records/batch.js'
 import { recordBytes } from '../../protocol/records/record.js'
-import { invalid, TooLargeError } from '../../protocol/records/record-error.js'
+import { invalid, malformedBatch, TooLargeError } from '../../protocol/records/record-error.js'
 import {
   RecordCursor,
   type RecordOutline,
@@ -18,6 +18,7 @@ import {
 } from '../../protocol/records/record-scan.js'
 import { type RecordSurvey, surveyRecords } from '../../protocol/records/record-survey.js'
 import { sizeOfVarint } from '../../protocol/records/varint.js'
+import { RejectionError } from '../../protocol/rejection.js'
 import { type RejectedRecord, rejectRecords } from './record-validation-error.js'
 
 /** The topic configs that apply to produced batches. */
@@ -113,7 +114,7 @@ export async function checkLargeBatch(batch: Buffer, rules: RecordRules): Promis
 function asProduceError(error: unknown): unknown {
   const isUndecodable = error instanceof KafkaError && error.code !== ErrorCode.INVALID_RECORD
   if (!isUndecodable || error instanceof TooLargeError) return error
-  return new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR, error.message, { cause: error })
+  return malformedBatch(ErrorCode.UNKNOWN_SERVER_ERROR, error.message)
 }
 
 /** Accumulates the validation results of a batch's records. */
@@ -174,7 +175,9 @@ class RecordCheck {
     let size = bytes - 1
     while (size + sizeOfVarint(size) > bytes) size--
     if (size <= this.maxRecordBytes) return
-    throw invalid(
+    throw new RejectionError(
+      ErrorCode.INVALID_RECORD,
+      { kind: 'record-too-large', bytes: size, maxBytes: this.maxRecordBytes },
       `Invalid record size: ${size} exceeds the configured maximum record size of ${this.maxRecordBytes}.`,
     )
   }

@@ -1,5 +1,6 @@
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import { ErrorCode } from '../../protocol/errors.js'
 import { NO_TIMESTAMP, TimestampType } from '../../protocol/records/batch.js'
+import { RejectionError, type RejectionReason } from '../../protocol/rejection.js'
 
 /** The error of one record in a produced batch (KIP-467). */
 export interface RecordError {
@@ -15,13 +16,14 @@ const SHOWN_ERRORS = 3
  * code is INVALID_TIMESTAMP if any timestamp is invalid, and otherwise INVALID_RECORD. This is the
  * only Produce error whose message is sent to the client.
  */
-export class RecordValidationError extends KafkaError {
+export class RecordValidationError extends RejectionError {
   /** @param code INVALID_TIMESTAMP or INVALID_RECORD */
   constructor(
     code: ErrorCode,
+    reason: RejectionReason,
     readonly recordErrors: readonly RecordError[],
   ) {
-    super(code, messageOf(code, recordErrors))
+    super(code, reason, messageOf(code, recordErrors))
     this.name = 'RecordValidationError'
   }
 }
@@ -68,22 +70,39 @@ export function rejectRecords(
   topicPartition: string,
   bounds: TimestampBounds,
 ): never {
+  const first = records.find((record) => !record.withoutKey) ?? records[0]!
   throw new RecordValidationError(
-    records.every((record) => record.withoutKey)
-      ? ErrorCode.INVALID_RECORD
-      : ErrorCode.INVALID_TIMESTAMP,
+    first.withoutKey ? ErrorCode.INVALID_RECORD : ErrorCode.INVALID_TIMESTAMP,
+    reasonFor(first, bounds),
     records.map((record) => ({
       batchIndex: record.index,
-      batchIndexErrorMessage: reason(record, topicPartition, bounds),
+      batchIndexErrorMessage: recordMessage(record, topicPartition, bounds),
     })),
   )
 }
 
-function reason(record: RejectedRecord, topicPartition: string, bounds: TimestampBounds): string {
+function reasonFor(record: RejectedRecord, bounds: TimestampBounds): RejectionReason {
+  if (record.withoutKey) return { kind: 'missing-key' }
+  if (!isOutOfRange(record, bounds)) return { kind: 'append-time-flag' }
+  return {
+    kind: 'timestamp-out-of-range',
+    timestampMs: record.timestamp,
+    brokerTimeMs: bounds.nowMs,
+  }
+}
+
+const isOutOfRange = ({ timestamp }: RejectedRecord, { type }: TimestampBounds): boolean =>
+  type === TimestampType.CREATE_TIME && timestamp !== NO_TIMESTAMP
+
+function recordMessage(
+  record: RejectedRecord,
+  topicPartition: string,
+  bounds: TimestampBounds,
+): string {
   if (record.withoutKey) {
     return `Compacted topic cannot accept message without key in topic partition ${topicPartition}`
   }
-  if (bounds.type === TimestampType.CREATE_TIME && record.timestamp !== NO_TIMESTAMP) {
+  if (isOutOfRange(record, bounds)) {
     const now = BigInt(bounds.nowMs)
     const earliest = BigInt.asIntN(64, now - int64(bounds.beforeMaxMs))
     const latest = BigInt.asIntN(64, now + int64(bounds.afterMaxMs))

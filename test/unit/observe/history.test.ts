@@ -39,12 +39,6 @@ t.test('a failure has a detail only if it cannot quote data', async (t) => {
       { mechanisms: ['PLAIN'] },
       'the listener enables PLAIN',
     ],
-    [
-      'Produce',
-      'INVALID_TIMESTAMP',
-      recordError('Timestamp 1 of message'),
-      'Timestamp 1 of message',
-    ],
     ['Produce', 'INVALID_RECORD', recordError('Schema validation failed: secret'), undefined],
     ['AlterConfigs', 'INVALID_CONFIG', { errorMessage: 'secret' }, undefined],
   ] as const) {

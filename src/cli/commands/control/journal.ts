@@ -2,7 +2,7 @@ import type { Entries, Entry, Warnings } from '../../../harness/control/models.j
 import type { Of } from '../../../http/schema.js'
 import type { CommandContext, CommandForm } from '../../context/command.js'
 import { hasControlUrl } from '../../context/control-client.js'
-import { table, timeText } from '../../terminal/table.js'
+import { tableWithNotes, timeText } from '../../terminal/table.js'
 import { escapeControls } from '../../terminal/terminal.js'
 
 const DEFAULT_MAX_ENTRIES = 1000
@@ -77,5 +77,6 @@ export function journalTable(entries: readonly Of<typeof Entry>[]): readonly str
     entry.durationMs,
     entry.errors.join(',') || '-',
   ])
-  return table(['NUMBER', 'TIME', 'API', 'CLIENT', 'OUTCOME', 'MS', 'ERRORS'], rows)
+  const notes = entries.map(({ reasons }) => reasons?.[0]?.message ?? '')
+  return tableWithNotes(['NUMBER', 'TIME', 'API', 'CLIENT', 'OUTCOME', 'MS', 'ERRORS'], rows, notes)
 }

@@ -103,6 +103,7 @@ export function entryModel(entry: JournalEntry): Entry {
     outcome: entry.outcome ?? null,
     durationMs: entry.durationMs ?? null,
     errors: entry.errors,
+    ...(entry.reasons && { reasons: entry.reasons }),
     faults: entry.faults,
     requestBytes: entry.requestBytes,
     responseBytes: entry.responseBytes,

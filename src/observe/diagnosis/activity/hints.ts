@@ -149,10 +149,19 @@ function existingTopics({ idle, evidence }: HintInput): Hint | undefined {
 function topicsWithoutConsumer({
   unreadTopics,
   applications,
+  clients,
   addresses,
 }: HintInput): Hint | undefined {
   if (unreadTopics.length === 0) return undefined
-  const mayHaveConsumer = applications.some(({ role }) => role === 'consumer' || role === 'other')
+  // A consumer that only seeks and commits looks like an admin client.
+  const hasRequestedOffsets = ({ run }: ObservedClient): boolean =>
+    run.first.clientId !== COMMAND_CLIENT_ID &&
+    [...run.connections].some(({ lookups }) =>
+      [...lookups.listed.values()].some(({ topic }) => unreadTopics.includes(topic)),
+    )
+  const mayHaveConsumer =
+    applications.some(({ role }) => role === 'consumer' || role === 'other') ||
+    clients.some(hasRequestedOffsets)
   const advice = mayHaveConsumer
     ? ''
     : ` No consumer has connected recently. If one is running, check that its bootstrap address is ${addresses}.`

@@ -8,10 +8,7 @@ import { type ActivityContext, topicsText } from './context.js'
 
 /** Returns the names of its successful requests, and of each connection's last one. */
 export function apisOf({ connections }: ClientRun): readonly string[] {
-  const keys = [...connections].flatMap(({ succeededMs, lastApiKey }) => [
-    ...succeededMs.flatMap((_, key) => key),
-    lastApiKey,
-  ])
+  const keys = [...connections].flatMap((each) => [...each.succeededApiKeys, each.lastApiKey])
   return [...new Set(keys)].flatMap((key) => apiName(key) ?? [])
 }
 

@@ -3,6 +3,7 @@
 import { nearestName } from '../../../metadata/config/nearest-name.js'
 import { apiName } from '../../../protocol/api-keys.js'
 import { errorReferences } from '../../../protocol/reference/errors.js'
+import { describeReason } from '../../../protocol/rejection.js'
 import { counted } from '../../../util/format.js'
 import { type Failure, SERIES_GAP_MS } from '../../history/failures.js'
 import { ago, type Evidence, PROBLEM_MS } from '../evidence.js'
@@ -24,6 +25,7 @@ import {
   topicOf,
 } from './failure-recovery.js'
 import { missingAcls } from './missing-acls.js'
+import { adviceForReason, ENDED_EPOCH, REPEATED_NONCE } from './rejection-advice.js'
 
 /** A transient error is a problem once it has recurred for this time, in ms. */
 const PERSISTENT_MS = 5000
@@ -33,12 +35,6 @@ const REACTION_MS = 2000
 const MIN_ATTEMPTS = 3
 const REPLACED = 'A later client from that address works, which can be the same application.'
 const UNRECOGNIZED = `A later client from that address works, but it can be another application. The problem ends ${PROBLEM_MS / 60_000} minutes after the last failure.`
-const REPEATED_NONCE: SubjectFinding['advice'] = {
-  cause:
-    'The client repeats its SCRAM nonce, as librdkafka before 2.6.1 does. Apache Kafka 4 rejects that too, even with the correct password.',
-  remedy:
-    'Upgrade librdkafka to 2.6.1 or later, or start samsa with `--set samsa.legacy.api.versions.enable=true`.',
-}
 
 export interface ListedFailure {
   /** The client id, or `at ADDRESS`. */
@@ -107,7 +103,7 @@ export function* failedRequests(evidence: Evidence): Iterable<SubjectFinding> {
     const found = finding(rule, `${describe(failure, evidence)}${hint}`, links)
     const problem = {
       ...about(subjectOf(rule, failure, evidence), found),
-      advice: adviceFor(rule, failure),
+      advice: adviceFor(rule, failure, evidence),
       facts: factsFor(rule, failure, evidence),
     }
     if (!hasReplacement(failure, evidence)) yield problem
@@ -118,6 +114,7 @@ export function* failedRequests(evidence: Evidence): Iterable<SubjectFinding> {
 
 function ruleIn(failure: Failure, evidence: Evidence): RuleName | undefined {
   const rule = ruleOf(failure)
+  if (rule === 'not-authorized' && failure.rejection?.reason) return 'failed-request'
   // The same error code reports an unknown partition.
   return rule === 'missing-topic' && topicExists(failure, evidence) ? 'failed-request' : rule
 }
@@ -161,7 +158,7 @@ function needsTopic(failure: Failure, evidence: Evidence): boolean {
   const own = isDefaultClientId(connection.clientId)
     ? [connection]
     : evidence.history.connections.filter(({ clientId }) => clientId === connection.clientId)
-  const apis = own.flatMap(({ succeededMs }) => succeededMs.flatMap((_, key) => apiName(key)!))
+  const apis = own.flatMap(({ succeededApiKeys }) => succeededApiKeys.map((key) => apiName(key)))
   if (apis.some(isAdminApi)) return false
   return apis.includes('FindCoordinator') || isRetried(failure)
 }
@@ -209,11 +206,19 @@ function detailOf({
   batch,
   principal,
   hasRepeatedNonce,
+  rejection,
 }: Failure): string | undefined {
   if (hasRepeatedNonce) return 'the client repeats its nonce'
-  if (error?.endsWith('AUTHORIZATION_FAILED')) return `the principal is ${principal}`
-  if (error === 'MESSAGE_TOO_LARGE' && batch)
+  if (error === 'MESSAGE_TOO_LARGE' && batch && rejection?.reason?.kind !== 'expansion-too-large')
     return `${counted(batch.records, 'record')} in ${batch.bytes} bytes`
+  if (rejection?.reason) {
+    const parts = [detail, describeReason(rejection.reason), rejection.mistake]
+    return parts
+      .filter((part) => part !== undefined)
+      .join('; ')
+      .replace(/\.$/, '')
+  }
+  if (error?.endsWith('AUTHORIZATION_FAILED')) return `the principal is ${principal}`
   return detail?.replace(/\.$/, '')
 }
 
@@ -240,16 +245,23 @@ function hintFor(rule: RuleName, failure: Failure, evidence: Evidence): string {
   return similar === undefined ? '' : ` The similar topic \`${similar}\` exists.`
 }
 
-function adviceFor(rule: RuleName, { error, hasRepeatedNonce }: Failure): SubjectFinding['advice'] {
+function adviceFor(
+  rule: RuleName,
+  failure: Failure,
+  { history }: Evidence,
+): SubjectFinding['advice'] {
+  const { error, hasRepeatedNonce, rejection, producer } = failure
   if (hasRepeatedNonce) return REPEATED_NONCE
-  const reference = error && errorReferences[error]
-  if (rule === 'failed-request' && reference) {
-    return {
-      title: `Request failed with ${error}`,
-      cause: `${reference.meaning} ${reference.cause}`,
-    }
-  }
-  return undefined
+  if (error === undefined) return undefined
+  if (
+    rule === 'producer-fenced' &&
+    history.connections.some((each) => each.endedProducer === producer)
+  )
+    return ENDED_EPOCH
+  const advice = rejection?.reason && adviceForReason(rejection.reason)
+  if (rule !== 'failed-request') return advice
+  const cause = errorReferences[error]?.meaning
+  return { title: `Request failed with ${error}`, ...(cause && { cause }), ...advice }
 }
 
 function factsFor(rule: RuleName, failure: Failure, evidence: Evidence): RemedyFacts {

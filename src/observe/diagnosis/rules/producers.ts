@@ -48,9 +48,8 @@ export const PRODUCER_RULES = {
     tone: 'bad',
     title: 'Record is invalid',
     cause:
-      'A compacted topic rejects records without a key, and schema validation rejects records without a valid schema id.',
-    remedy:
-      'Give each record of a compacted topic a key, or set `cleanup.policy=delete`. With schema validation, use the serializer of the schema registry.',
+      'A record of a compacted topic has no key, a record fails the validation of its topic, or the batch is malformed.',
+    remedy: "Correct the record as the evidence or the broker's log describes.",
   },
   'invalid-timestamp': {
     tone: 'bad',
@@ -72,14 +71,13 @@ export const PRODUCER_RULES = {
     title: 'Write with acks=0 was rejected',
     cause:
       'The broker discarded the records and closed the connection. With `acks=0`, the producer receives no error.',
-    remedy: ({ setting }) =>
-      `Set ${setting('acks=all')} to receive the error. Usual causes are a record that is too large, a missing key and a missing ACL.`,
+    remedy: ({ setting }) => `Set ${setting('acks=all')} to receive the error.`,
   },
   'out-of-order-sequence': {
     tone: 'bad',
     title: 'Producer sequence is out of order',
     cause:
-      'An idempotent producer skipped a sequence number, after a failed batch or with too many concurrent requests.',
+      'The batch does not have the next sequence number of its producer, so an earlier batch may be missing.',
     remedy: ({ has, setting }) => [
       'Recreate the producer after this error.',
       has('max.in.flight.requests.per.connection=1') &&

@@ -5,7 +5,7 @@ export const TRANSACTION_RULES = {
     tone: 'bad',
     title: 'Producer was fenced',
     cause:
-      'Another producer started with the same `transactional.id`, or the coordinator aborted a transaction after `transaction.timeout.ms`.',
+      'The request does not have the current epoch of its producer. The epoch changes when another producer starts with the same `transactional.id`, and when a transaction exceeds `transaction.timeout.ms`.',
     remedy: ({ setting }) =>
       `Give each running producer its own ${setting('transactional.id')}, and commit within ${setting('transaction.timeout.ms')} or raise it. Recreate a fenced producer.`,
     absorbs: ['failed-request'],
