@@ -3,7 +3,7 @@
 import { assertInvariant } from '../../support/broken-invariant.js'
 import type { CommandCluster } from './cluster.js'
 import { samsa } from './command-process.js'
-import { HARMLESS } from './disturbances.js'
+import { HARMLESS, OUTAGES } from './disturbances.js'
 import { DisturbedRun, EXACT } from './disturbed-run.js'
 import { idOf } from './model-topic.js'
 import { createSource } from './reads.js'
@@ -22,6 +22,7 @@ const POSITION_COMMANDS: Readonly<
     await run.finish()
     run.allowWarning(/nothing was changed/)
     run.checkMessages(preview)
+    if (preview.exitCode !== 0) return
     const firsts = firstRecordsAt(topic, timeMs, false)
     const expected: [offset: number, timestampMs: number | null][] = []
     for (const [partition, first] of firsts.entries()) {
@@ -53,6 +54,7 @@ const POSITION_COMMANDS: Readonly<
     const log = new Set((await topic.log()).map(({ value }) => value))
     const lost = topic.written.find((each) => each.timestamp >= timeMs && !log.has(each.value))
     assertInvariant(SAFE_TRIM, lost === undefined, () => `${idOf(lost!.value)} is deleted`)
+    if (process.exitCode !== 0) return
     assertEqual(
       [...log]
         .filter((value) => known.has(value))
@@ -76,6 +78,7 @@ export async function simulatePosition(cluster: CommandCluster): Promise<string[
     await topic.fill(2)
   }
   const run = new DisturbedRun(cluster, topic)
+  await run.addOneOf(OUTAGES, 0.5)
   // The minimal ACLs do not allow a deletion.
   const { 'minimal ACLs': _, ...others } = HARMLESS
   await run.addEachOf(name === 'trim' ? others : HARMLESS, 0.25)

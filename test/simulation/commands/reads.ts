@@ -26,7 +26,10 @@ interface ReadCommand {
 
 export const READ_COMMANDS: Readonly<Record<string, ReadCommand>> = {
   'export source': { options: [...RANGES, 'max', 'last'], varied: ['from', 'until'] },
-  'records source --json': { options: [...RANGES, 'until', 'last'], varied: ['from', 'until'] },
+  'records source --json': {
+    options: [...RANGES, 'until', 'last'],
+    varied: ['from', 'until', 'max'],
+  },
   'consume source --exit': {
     options: [...RANGES, 'until', 'max', 'last'],
     varied: ['from', 'until'],
@@ -63,8 +66,9 @@ export async function simulateRead(cluster: CommandCluster, name: string): Promi
   const run = new DisturbedRun(cluster, topic)
   await run.addOneOf(OUTAGES, 0.5)
   await run.addOneOf(TOPIC_CHANGES, 0.5)
-  if (!run.events.some((each) => each in TOPIC_CHANGES))
-    await run.addOneOf({ 'an open transaction': openTransaction }, 0.2)
+  const isChanged = run.events.some((each) => each in TOPIC_CHANGES)
+  if (!isChanged) await run.addOneOf({ 'an open transaction': openTransaction }, 0.2)
+  else if (cluster.variation.chance(0.2)) await openTransaction(run)
   await run.addEachOf(HARMLESS, 0.25)
   await run.addOneOf(READ_FAULTS, 0.4)
   if (command.hasGroup && command.follows && run.events.length > 0) run.allowWarning(/; retrying$/)
@@ -72,14 +76,29 @@ export async function simulateRead(cluster: CommandCluster, name: string): Promi
     run.allowWarning(/^samsa: interrupted after \d+ records?, which group g/)
   // The offsets topic cannot be created while a broker is down.
   if (command.hasGroup) await createOffsetsTopic(cluster)
-  const selection = await randomSelection(cluster, topic, command.options, command.varied)
+  let selection = await randomSelection(cluster, topic, command.options, command.varied)
   if (selection.position && !command.follows) run.allowWarning(LATE_NOTICE)
+  if (name.startsWith('records')) selection = withTableLimit(run, selection)
   const check = new ReadCheck(run, command, selection)
   const process = await run.start([...name.split(' '), ...selection.args])
   if (command.follows) await check.interruptAtEnd(process)
   await run.finish()
   await check.verify(process)
   return run.events
+}
+
+/** In `samsa records`, `--max` is reported, and applies to each partition unless the options need a scan. */
+function withTableLimit(run: DisturbedRun, selection: Selection): Selection {
+  const { args, matches } = selection
+  const max = Number(/--max=(\d+)/.exec(args.join())?.[1])
+  if (Number.isNaN(max)) return selection
+  run.allowWarning(/the output stops at/)
+  if (args.some((each) => /^--(search|until|from=(?!\d+$))/.test(each))) return selection
+  const all = run.topic.written.filter(matches)
+  const records = run.topic.indexes.flatMap((index) =>
+    all.filter(({ partition }) => partition === index).slice(0, max),
+  )
+  return { ...selection, records }
 }
 
 async function openTransaction(run: DisturbedRun): Promise<void> {

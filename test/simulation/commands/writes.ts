@@ -48,6 +48,11 @@ export const WRITE_COMMANDS: Readonly<Record<string, (run: DisturbedRun) => Prom
   resend: async (run) => {
     const { cluster, topic } = run
     const source = await createSource(cluster, topic.shape)
+    if (cluster.variation.chance(0.2)) {
+      await source.fill(1, ['open'])
+      await source.fill(2)
+      run.allowWarning(/where a transaction is open/)
+    }
     const options = ['partition', 'from', 'until', 'search', 'max', 'last'] as const
     const selection = await randomSelection(cluster, source, options, ['from', 'until'])
     if (selection.position) run.allowWarning(LATE_NOTICE)
