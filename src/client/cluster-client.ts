@@ -353,17 +353,23 @@ export class ClusterClient implements Brokers {
     return this.withFailover(() => this.requireLeaders(name, partition))
   }
 
-  /** Like {@link topicWithLeaders}, without waiting. @throws TopicGoneError unless it has the given id */
-  async requireLeaders(name: string, partition?: number, topicId?: string): Promise<TopicMetadata> {
+  /** Returns the metadata of an existing topic. @throws TopicGoneError unless it has the given id */
+  async requireTopic(name: string, topicId?: string): Promise<TopicMetadata> {
     const [topic] = await this.topics([name])
     if (topicId !== undefined) requireTopicId(topic!, topicId)
     requireKnown(topic!)
-    const wanted = topic!.partitions.filter(
+    return topic!
+  }
+
+  /** Like {@link topicWithLeaders}, without waiting. @throws as {@link requireTopic} */
+  async requireLeaders(name: string, partition?: number, topicId?: string): Promise<TopicMetadata> {
+    const topic = await this.requireTopic(name, topicId)
+    const wanted = topic.partitions.filter(
       ({ partitionIndex }) => partition === undefined || partitionIndex === partition,
     )
     if (partition !== undefined && wanted.length === 0) throw unknownPartitionError(name, partition)
     const leaderless = wanted.find(({ leaderId }) => leaderId < 0)
-    if (leaderless === undefined) return topic!
+    if (leaderless === undefined) return topic
     throw noLeaderError(name, leaderless.partitionIndex)
   }
 

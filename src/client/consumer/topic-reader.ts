@@ -10,7 +10,7 @@ import {
   queryLeaders,
   timestampQuery,
 } from '../list-offsets.js'
-import { type LedPartition, partitionsIn, type TopicMetadata } from '../metadata.js'
+import { type LedPartition, noLeaderError, partitionsIn, type TopicMetadata } from '../metadata.js'
 import { isRetriablePartitionError } from '../retry.js'
 import { fetchPartition, type Isolation, isolationLevelOf } from './fetch.js'
 import { type OffsetRange, type OnDamage, offsetsText } from './fetched-records.js'
@@ -31,6 +31,8 @@ export interface TopicReaderOptions {
   readonly topic: string
   /** Undefined selects every partition. */
   readonly partition: number | undefined
+  /** Whether to select only the partitions that have a leader, instead of waiting for the others. */
+  readonly omitsLeaderless?: boolean | undefined
   readonly isolation: Isolation
   /** The caller resolves the start of this range to offsets. */
   readonly times?: TimeRange
@@ -60,13 +62,16 @@ export class TopicReader {
     this.topicId = metadata.topicId
     this.partitionCount = metadata.partitions.length
     this.#leaders = partitionsIn([metadata]).filter(
-      ({ partition }) => partition === (options.partition ?? partition),
+      ({ partition, leader }) => leader >= 0 && partition === (options.partition ?? partition),
     )
     this.partitions = this.#leaders.map(({ partition }) => partition)
   }
 
   static async open(brokers: ClusterClient, options: TopicReaderOptions): Promise<TopicReader> {
-    const metadata = await brokers.topicWithLeaders(options.topic, options.partition)
+    const { topic, partition, omitsLeaderless } = options
+    const metadata = await (omitsLeaderless
+      ? brokers.withFailover(() => brokers.requireTopic(topic))
+      : brokers.topicWithLeaders(topic, partition))
     return new TopicReader(brokers, options, metadata)
   }
 
@@ -160,9 +165,12 @@ export class TopicReader {
   }
 
   async #findLeaders(): Promise<LedPartition[]> {
-    const { topic, partition } = this.options
-    const metadata = await this.brokers.requireLeaders(topic, partition, this.topicId)
+    const { topic } = this.options
+    const metadata = await this.brokers.requireTopic(topic, this.topicId)
     const selected = new Set(this.partitions)
-    return partitionsIn([metadata]).filter((each) => selected.has(each.partition))
+    const found = partitionsIn([metadata]).filter((each) => selected.has(each.partition))
+    const leaderless = found.find(({ leader }) => leader < 0)
+    if (leaderless !== undefined) throw noLeaderError(topic, leaderless.partition)
+    return found
   }
 }

@@ -136,6 +136,24 @@ t.test('following continues after a restart of every broker', (t) =>
   }),
 )
 
+t.test('a group that follows starts while a partition has no leader', (t) =>
+  CommandCluster.run(1, async (cluster) => {
+    const topic = await createTopic(cluster, { partitions: 3 })
+    await topic.append(1, 1)
+    await topic.append(2, 1)
+    await run(cluster, 'consume t -e -g other')
+    const [id] = BROKER_IDS.slice(-1)
+    await cluster.stop(id!)
+    const process = new CommandProcess(cluster, ['consume', 't', '-g', 'g', '-n', '8'])
+    await cluster.sleep(60_000)
+    t.ok(process.lines.length > 0 && process.lines.length < 8, 'the other partitions are printed')
+    t.match(process.stderr, /has no leader/)
+    await cluster.startNode(id!)
+    await process.exited
+    t.strictSame([process.exitCode, ids(process).split(' ').sort().join(' ')], [0, `${ALL} r6 r7`])
+  }),
+)
+
 t.test('two members with slow pipes print each record once', (t) =>
   CommandCluster.run(1, async (cluster) => {
     const topic = await createTopic(cluster, { partitions: 4, valueBytes: 10_000 })

@@ -3,6 +3,7 @@
 import type { RecordQuery } from '../../../admin/views.js'
 import { unknownPartitionError } from '../../../client/cluster-client.js'
 import { deletionWarning, type TopicReader } from '../../../client/consumer/topic-reader.js'
+import { isRetriable } from '../../../client/retry.js'
 import { MAX_RECORDS } from '../../../harness/control/models.js'
 import { DEFAULT_MAX_RECORDS } from '../../../operations/models.js'
 import { groupBy } from '../../../util/group-by.js'
@@ -291,6 +292,20 @@ async function printAsGroup(reading: Reading, output: LimitedOutput): Promise<vo
   const { GroupConsumer, resetTimestamp } = await import('./group-consumer.js')
   const { call, range, follows } = reading
   const resetTo = resetTimestamp(range)
-  const { reader, ranges } = await openRanges(reading)
+  const { reader, ranges } = await (follows ? openAvailableRanges(reading) : openRanges(reading))
   await new GroupConsumer(call, reader, resetTo, ranges, follows).run(output)
+}
+
+/** Omits the partitions without a leader, for which a group that follows waits without a limit. */
+async function openAvailableRanges(reading: Reading): Promise<TopicRanges> {
+  const { call, range, warn } = reading
+  for (;;) {
+    const reader = await openReader(call, range, reading, true)
+    try {
+      return { reader, ranges: await resolveRanges(reader, range) }
+    } catch (error) {
+      if (!isRetriable(error)) throw error
+      warn(`${(error as Error).message}; retrying`)
+    }
+  }
 }

@@ -38,12 +38,20 @@ export async function openReader(
   call: CommandContext,
   range: RecordRange,
   reports: ReadReports,
+  omitsLeaderless = false,
 ): Promise<TopicReader> {
   const onDamage = damagePolicy(call, reports)
   const isolation = call.has('uncommitted') ? 'read_uncommitted' : 'read_committed'
   const { partition } = range
   const times = timesOf(range)
-  const options = { topic: call.args[0]!, partition, isolation, times, onDamage } as const
+  const options = {
+    topic: call.args[0]!,
+    partition,
+    omitsLeaderless,
+    isolation,
+    times,
+    onDamage,
+  } as const
   return TopicReader.open((await call.kafka()).brokers, { ...options, warn: reports.warn })
 }
 
