@@ -112,7 +112,7 @@ export type {
   TopicSeed,
 } from './harness/seed/seed.js'
 export type { BrokerSnapshot } from './harness/snapshot/snapshot.js'
-export type { ClientWarning } from './observe/diagnosis/client-warning.js'
+export type { ClientWarning } from './observe/diagnosis/checks/warnings/client-warning.js'
 export type { HttpSelector } from './observe/http-selector.js'
 export type {
   Journal,

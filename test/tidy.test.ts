@@ -37,6 +37,7 @@ const FOLDERS = [
 ]
 /** The same rule for subfolders. The files of the parent folder itself come last. */
 const SUBFOLDERS: Record<string, readonly string[]> = {
+  'src/observe/diagnosis': ['evidence', 'rules', 'checks', 'activity', 'report'],
   'src/harness': [
     'checks',
     'seed',
@@ -162,7 +163,11 @@ t.test('a subfolder imports only from earlier subfolders', async (t) => {
     const layers = [...order, '.']
     const layerOf = (file: string) => layers.indexOf(subfolderOf(file))
     const existing = new Set(sources.filter(isInside).map(subfolderOf))
-    t.strictSame([...existing].sort(), layers.toSorted(), `the subfolders of ${parent} are listed`)
+    t.strictSame(
+      [...existing.add('.')].sort(),
+      layers.toSorted(),
+      `the subfolders of ${parent} are listed`,
+    )
     const violations = imports
       .filter(({ from, to }) => isInside(from) && isInside(to) && layerOf(to) > layerOf(from))
       .map(({ from, to }) => `${from} imports ${to}`)

@@ -1,8 +1,8 @@
 // Generates docs/troubleshooting/problems.md from the rules of the diagnosis.
-import { CLIENT_SETTINGS } from '../../src/observe/diagnosis/remedies/client-settings.js'
-import { type RemedyFacts, writeRemedy } from '../../src/observe/diagnosis/remedies/remedy.js'
+import { CLIENT_SETTINGS } from '../../src/observe/diagnosis/rules/remedies/client-settings.js'
+import { type RemedyFacts, writeRemedy } from '../../src/observe/diagnosis/rules/remedies/remedy.js'
 import type { Rule } from '../../src/observe/diagnosis/rules/rule.js'
-import { RULES } from '../../src/observe/diagnosis/rules.js'
+import { RULES } from '../../src/observe/diagnosis/rules/rules.js'
 
 const HEAD = `# Problems and notes
 
@@ -40,6 +40,13 @@ const PLACEHOLDERS: RemedyFacts = {
   acls: [{ principal: 'USER', operation: 'read', resource: 'topic', name: 'TOPIC' }],
 }
 
+const CONSOLE_NOTES: readonly string[] = [
+  'empty-topic',
+  'only-aborted',
+  'records-deleted',
+  'records-elsewhere',
+]
+
 /** Returns the page, with the problems before the notes. */
 export function problems(): string {
   const rules: [string, Rule][] = Object.entries(RULES)
@@ -71,6 +78,11 @@ function formatEntry([id, { title, cause, remedy }]: [string, Rule]): string {
     `### ${title}`,
     '',
     `- **Id:** \`${id}\``,
+    ...(CONSOLE_NOTES.includes(id)
+      ? [
+          "- **Shown:** only on the console's Clients page. `samsa doctor` states it in the client's sentence.",
+        ]
+      : []),
     `- **Cause:** ${cause}`,
     `- **Remedy:** ${writeRemedy(remedy, PLACEHOLDERS, [])}`,
   ].join('\n')

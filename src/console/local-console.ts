@@ -1,7 +1,7 @@
 import type { ConsoleFactory, ControlContext } from '../harness/control/context.js'
 import type { Fault } from '../harness/faults/faults.js'
 import type { BrokerNode } from '../harness/nodes/broker-node.js'
-import { localEvidence } from '../observe/diagnosis/local-group-state.js'
+import { localEvidence } from '../observe/diagnosis/evidence/local-group-state.js'
 import { ErrorCode, KafkaError } from '../protocol/errors.js'
 import { sessionIn } from '../traffic/explain/story/session-in.js'
 import { clusterFaults, remoteFaults } from './cluster/faults.js'

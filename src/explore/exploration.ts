@@ -1,7 +1,7 @@
 import type { Duration } from '../harness/nodes/logical-clock.js'
 import type { ProfileName } from '../harness/options/profiles.js'
 import type { Seed } from '../harness/seed/seed.js'
-import type { ClientWarning } from '../observe/diagnosis/client-warning.js'
+import type { ClientWarning } from '../observe/diagnosis/checks/warnings/client-warning.js'
 
 /** Options of {@link explore}. */
 export interface ExploreOptions {

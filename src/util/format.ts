@@ -9,6 +9,9 @@ export function listed(all: readonly string[], most = MAX_NAMED): string {
   return `${all.slice(0, -1).join(', ')} and ${all.at(-1)}`
 }
 
+/** Like {@link listed}, for the evidence of a diagnosis, which names more items. */
+export const listText = (all: readonly string[]): string => listed(all, 6)
+
 /** Returns `record` for a count of 1, and otherwise `records`. */
 export const plural = (count: number, one: string, many = `${one}s`): string =>
   count === 1 ? one : many

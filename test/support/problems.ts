@@ -2,10 +2,10 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { systemClock } from '../../src/env/time/clock.js'
 import type { TestParts } from '../../src/harness/test-brokers.js'
 import type { RunningBroker } from '../../src/index.js'
-import type { Diagnosis } from '../../src/observe/diagnosis/diagnose.js'
-import { diagnose } from '../../src/observe/diagnosis/diagnose.js'
-import type { EvidenceSource } from '../../src/observe/diagnosis/evidence.js'
-import { gatherEvidence } from '../../src/observe/diagnosis/evidence.js'
+import type { EvidenceSource } from '../../src/observe/diagnosis/evidence/evidence.js'
+import { gatherEvidence } from '../../src/observe/diagnosis/evidence/evidence.js'
+import type { Diagnosis } from '../../src/observe/diagnosis/report/diagnose.js'
+import { diagnose } from '../../src/observe/diagnosis/report/diagnose.js'
 
 const POLL_MS = 1000
 

@@ -1,7 +1,7 @@
 import { badRequest, notFound } from '../../http/http-error.js'
 import { type Route, route } from '../../http/route.js'
 import { integer, type Of, object, text } from '../../http/schema.js'
-import type { ProblemMonitor } from '../../observe/diagnosis/monitor.js'
+import type { ProblemMonitor } from '../../observe/diagnosis/report/monitor.js'
 import type { Capture } from '../../traffic/capture/capture.js'
 import type { CaptureGap, Evictions, Exchange } from '../../traffic/capture/exchange.js'
 import { exchangeMatcher, FilterError } from '../../traffic/capture/filter.js'

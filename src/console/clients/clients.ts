@@ -1,13 +1,9 @@
 import { attribute, possibleSenders, rivalsOf } from '../../observe/attribution.js'
 import type { ActivityLine } from '../../observe/diagnosis/activity/model.js'
-import { type Diagnosis, findingsOf } from '../../observe/diagnosis/diagnose.js'
-import type { Evidence } from '../../observe/diagnosis/evidence.js'
-import { bySeverity, type Finding } from '../../observe/diagnosis/finding.js'
-import type { GroupDetail } from '../../observe/diagnosis/group-detail.js'
-import { assignedMembers } from '../../observe/diagnosis/group-traffic.js'
-import { endOf, type HistoryView, isOpen } from '../../observe/diagnosis/history-view.js'
-import { type ClusterState, diagnoseIdleConsumer } from '../../observe/diagnosis/idle-consumer.js'
-import { isProblem } from '../../observe/diagnosis/problems.js'
+import {
+  type ClusterState,
+  diagnoseIdleConsumer,
+} from '../../observe/diagnosis/checks/idle-consumer.js'
 import {
   fetchPositions,
   isCommittedOnly,
@@ -16,12 +12,19 @@ import {
   RECENT_MS,
   type RecentClient,
   recentClients,
-} from '../../observe/diagnosis/recent-clients.js'
-import { AbortedPartitions } from '../../observe/diagnosis/topic-state.js'
+} from '../../observe/diagnosis/checks/recent-clients.js'
+import type { Evidence } from '../../observe/diagnosis/evidence/evidence.js'
+import type { GroupDetail } from '../../observe/diagnosis/evidence/group-detail.js'
+import { assignedMembers } from '../../observe/diagnosis/evidence/group-traffic.js'
+import { endOf, type HistoryView, isOpen } from '../../observe/diagnosis/evidence/history-view.js'
+import { AbortedPartitions } from '../../observe/diagnosis/evidence/topic-state.js'
 import {
   type TransactionsOverview,
   transactionsOverview,
-} from '../../observe/diagnosis/transactions.js'
+} from '../../observe/diagnosis/evidence/transactions.js'
+import { type Diagnosis, findingsOf } from '../../observe/diagnosis/report/diagnose.js'
+import { isProblem } from '../../observe/diagnosis/report/problems.js'
+import { bySeverity, type Finding } from '../../observe/diagnosis/rules/finding.js'
 import type { CaptureGap, Exchange } from '../../traffic/capture/exchange.js'
 import type { Background } from '../../traffic/explain/story/sentence.js'
 import {

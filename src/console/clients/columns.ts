@@ -1,8 +1,8 @@
 import { isAdminApi } from '../../observe/diagnosis/checks/error-rules.js'
-import type { Evidence } from '../../observe/diagnosis/evidence.js'
-import type { GroupDetail } from '../../observe/diagnosis/group-detail.js'
-import { totalLag } from '../../observe/diagnosis/group-lag.js'
-import { isOpen } from '../../observe/diagnosis/history-view.js'
+import type { Evidence } from '../../observe/diagnosis/evidence/evidence.js'
+import type { GroupDetail } from '../../observe/diagnosis/evidence/group-detail.js'
+import { totalLag } from '../../observe/diagnosis/evidence/group-lag.js'
+import { isOpen } from '../../observe/diagnosis/evidence/history-view.js'
 import { apiName } from '../../protocol/api-keys.js'
 import type { ClientInstance } from './instances.js'
 

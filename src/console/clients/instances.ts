@@ -1,10 +1,10 @@
 // Separates the consumers and producers that share a client id.
 
 import { type AssignedMember, attribute, MEMBERSHIP_APIS } from '../../observe/attribution.js'
-import { memberIdOf } from '../../observe/diagnosis/group-exchanges.js'
-import type { CapturedReader } from '../../observe/diagnosis/group-traffic.js'
-import type { RecentClient } from '../../observe/diagnosis/recent-clients.js'
-import { isDefaultClientId } from '../../observe/diagnosis/recent-clients.js'
+import type { RecentClient } from '../../observe/diagnosis/checks/recent-clients.js'
+import { isDefaultClientId } from '../../observe/diagnosis/checks/recent-clients.js'
+import { memberIdOf } from '../../observe/diagnosis/evidence/group-exchanges.js'
+import type { CapturedReader } from '../../observe/diagnosis/evidence/group-traffic.js'
 import type { Exchange } from '../../traffic/capture/exchange.js'
 import { listed } from '../../util/format.js'
 import { groupBy } from '../../util/group-by.js'

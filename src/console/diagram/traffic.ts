@@ -4,7 +4,7 @@ import {
   type FetchingConnection,
   rivalsOf,
 } from '../../observe/attribution.js'
-import { memberIdOf } from '../../observe/diagnosis/group-exchanges.js'
+import { memberIdOf } from '../../observe/diagnosis/evidence/group-exchanges.js'
 import { hasVersion } from '../../protocol/codec/message.js'
 import { FetchRequest } from '../../protocol/schema/fetch.js'
 import { ProduceRequest } from '../../protocol/schema/produce.js'

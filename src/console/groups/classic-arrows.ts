@@ -1,7 +1,11 @@
-import type { GroupExchange, GroupExchangeOf } from '../../observe/diagnosis/group-exchanges.js'
-import { type Arrow, arrowsOf, listText } from '../../observe/diagnosis/rebalance.js'
+import type {
+  GroupExchange,
+  GroupExchangeOf,
+} from '../../observe/diagnosis/evidence/group-exchanges.js'
+import { type Arrow, arrowsOf } from '../../observe/diagnosis/evidence/rebalance.js'
 import { ErrorCode, errorName } from '../../protocol/errors.js'
 import { assignedIn, subscribedIn } from '../../traffic/explain/consumer-protocol.js'
+import { listText } from '../../util/format.js'
 
 export const leavingMembers = ({ request }: GroupExchangeOf<'LeaveGroup'>) =>
   request.members.length > 0 ? request.members : [{ memberId: request.memberId, reason: null }]

@@ -1,15 +1,15 @@
-import type { GroupExchange } from '../../observe/diagnosis/group-exchanges.js'
+import type { GroupExchange } from '../../observe/diagnosis/evidence/group-exchanges.js'
 import {
   byName,
   inOrder,
   intersection,
-  listText,
   namesOf,
   type Rebalance,
   type RebalancedMember,
-} from '../../observe/diagnosis/rebalance.js'
+} from '../../observe/diagnosis/evidence/rebalance.js'
 import { ErrorCode } from '../../protocol/errors.js'
 import { assignedIn, ownedIn, subscribedIn } from '../../traffic/explain/consumer-protocol.js'
+import { listText } from '../../util/format.js'
 import { classicArrows, leavingMemberIds, leavingMembers, memberIdOf } from './classic-arrows.js'
 
 /** Standard assignors that support only the eager protocol, whatever a member reports as owned. */

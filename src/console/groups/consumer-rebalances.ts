@@ -1,17 +1,19 @@
-import type { GroupExchange, GroupExchangeOf } from '../../observe/diagnosis/group-exchanges.js'
+import type {
+  GroupExchange,
+  GroupExchangeOf,
+} from '../../observe/diagnosis/evidence/group-exchanges.js'
 import {
   type Arrow,
   arrowsOf,
   byName,
   intersection,
-  listText,
   namesOf,
   type Rebalance,
   type RebalancedMember,
-} from '../../observe/diagnosis/rebalance.js'
+} from '../../observe/diagnosis/evidence/rebalance.js'
 import { ErrorCode, errorName } from '../../protocol/errors.js'
 import type { ConsumerGroupHeartbeatRequest } from '../../protocol/schema/consumer-group-heartbeat.js'
-import { formatDuration } from '../../util/format.js'
+import { formatDuration, listText } from '../../util/format.js'
 
 /** Epoch 0 joins the group. Negative epochs leave it, permanently or as a static member. */
 const JOINING = 0

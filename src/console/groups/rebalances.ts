@@ -1,5 +1,5 @@
-import { groupExchanges } from '../../observe/diagnosis/group-exchanges.js'
-import type { Rebalance } from '../../observe/diagnosis/rebalance.js'
+import { groupExchanges } from '../../observe/diagnosis/evidence/group-exchanges.js'
+import type { Rebalance } from '../../observe/diagnosis/evidence/rebalance.js'
 import type { Capture } from '../../traffic/capture/capture.js'
 import { classicRebalances } from './classic-rebalances.js'
 import { consumerRebalances } from './consumer-rebalances.js'

@@ -3,16 +3,16 @@ import { fetchMetadata } from '../../client/metadata.js'
 import { notFound } from '../../http/http-error.js'
 import { type Route, route } from '../../http/route.js'
 import { flag, integer, list, number, object, oneOf, text } from '../../http/schema.js'
-import { affecting } from '../../observe/diagnosis/diagnose.js'
-import type { Finding } from '../../observe/diagnosis/finding.js'
 import {
   type GroupDetail,
   groupDetail,
   groupDetails,
-} from '../../observe/diagnosis/group-detail.js'
-import type { LagPoint } from '../../observe/diagnosis/lag-history.js'
-import type { ProblemMonitor } from '../../observe/diagnosis/monitor.js'
-import type { Problem } from '../../observe/diagnosis/problems.js'
+} from '../../observe/diagnosis/evidence/group-detail.js'
+import type { LagPoint } from '../../observe/diagnosis/evidence/lag-history.js'
+import { affecting } from '../../observe/diagnosis/report/diagnose.js'
+import type { ProblemMonitor } from '../../observe/diagnosis/report/monitor.js'
+import type { Problem } from '../../observe/diagnosis/report/problems.js'
+import type { Finding } from '../../observe/diagnosis/rules/finding.js'
 import { describeGroup } from '../../observe/inspect/groups.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import type { ConsoleContext } from '../context.js'

@@ -1,5 +1,5 @@
 import type { Admin } from '../../admin/admin.js'
-import type { ActiveProducer } from '../../observe/diagnosis/transactions.js'
+import type { ActiveProducer } from '../../observe/diagnosis/evidence/transactions.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 
 /**

@@ -1,6 +1,6 @@
 import { type Route, route } from '../../http/route.js'
 import { integer, object, text } from '../../http/schema.js'
-import { transactionsOverview } from '../../observe/diagnosis/transactions.js'
+import { transactionsOverview } from '../../observe/diagnosis/evidence/transactions.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import type { ConsoleContext } from '../context.js'
 import { abortOpenTransaction, fenceProducer } from './abort.js'

@@ -1,5 +1,5 @@
 // Selects the likely cause of a failed trial.
-import type { ClientWarning } from '../../observe/diagnosis/client-warning.js'
+import type { ClientWarning } from '../../observe/diagnosis/checks/warnings/client-warning.js'
 import type { Habit } from '../evidence/traffic.js'
 import type { ExploreSymptom } from '../exploration.js'
 import { type Disturbance, isPoison, stopsService } from '../planning/plan.js'

@@ -1,5 +1,5 @@
 // Formats an exploration for people.
-import { describeWarning } from '../../observe/diagnosis/client-warning.js'
+import { describeWarning } from '../../observe/diagnosis/checks/warnings/client-warning.js'
 import { counted, formatDuration } from '../../util/format.js'
 import type { Exploration, ExploreCaveat, ExploreFailure, ExploreTrial } from '../exploration.js'
 

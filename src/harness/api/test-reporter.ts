@@ -1,6 +1,6 @@
 import type { StallWatch } from '../../env/time/stall-watch.js'
-import type { TestReport } from '../../observe/diagnosis/test-report.js'
-import { TopicReads } from '../../observe/diagnosis/topic-reads.js'
+import { TopicReads } from '../../observe/diagnosis/evidence/topic-reads.js'
+import type { TestReport } from '../../observe/diagnosis/report/test-report.js'
 import type { ShareDeliveries } from '../../observe/inspect/share-deliveries.js'
 import type { LocalBrokers } from '../../observe/local-broker.js'
 import { describeFault } from '../faults/active-fault.js'
@@ -48,7 +48,7 @@ export class TestReporter {
   }
 
   async report(): Promise<TestReport> {
-    const { testReport } = await import('../../observe/diagnosis/test-report.js')
+    const { testReport } = await import('../../observe/diagnosis/report/test-report.js')
     const { journal, recording, faults, clocks, fetchWatch } = this.instruments
     const since = this.#since
     return testReport({

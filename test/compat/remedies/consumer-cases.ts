@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import kafkajs, { type EachMessageHandler } from 'kafkajs'
 import { uncompress } from 'snappyjs'
-import { ProblemMonitor } from '../../../src/observe/diagnosis/monitor.js'
+import { ProblemMonitor } from '../../../src/observe/diagnosis/report/monitor.js'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { CompressionType } from '../../../src/protocol/records/batch.js'
 import { Fixture, FixtureClient } from '../../support/broker-fixture.js'

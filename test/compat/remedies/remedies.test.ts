@@ -1,7 +1,7 @@
 // Causes the problem of every rule, applies its remedy, and expects the problem to end.
 
 import t from 'tap'
-import { RULES } from '../../../src/observe/diagnosis/rules.js'
+import { RULES } from '../../../src/observe/diagnosis/rules/rules.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { CLUSTER_CASES } from './cluster-cases.js'
 import { CONNECTION_CASES } from './connection-cases.js'

@@ -7,7 +7,7 @@ import {
   AbortedPartitions,
   countRecords,
   topicStates,
-} from '../../../src/observe/diagnosis/topic-state.js'
+} from '../../../src/observe/diagnosis/evidence/topic-state.js'
 import { lagAt, lagsAt } from '../../../src/observe/inspect/lag.js'
 import { TopicRecords } from '../../../src/observe/inspect/topic-records.js'
 import { ErrorCode } from '../../../src/protocol/errors.js'

@@ -7,9 +7,12 @@ import type { DiagramState } from '../../../src/console/diagram/model.js'
 import type { GroupsOverview, TopicGroups } from '../../../src/console/groups/overview.js'
 import { type Random, seededRandom } from '../../../src/env/random.js'
 import type { RunningBroker } from '../../../src/index.js'
-import type { Diagnosis } from '../../../src/observe/diagnosis/diagnose.js'
-import { type GroupDetail, groupDetail } from '../../../src/observe/diagnosis/group-detail.js'
-import { totalLag } from '../../../src/observe/diagnosis/group-lag.js'
+import {
+  type GroupDetail,
+  groupDetail,
+} from '../../../src/observe/diagnosis/evidence/group-detail.js'
+import { totalLag } from '../../../src/observe/diagnosis/evidence/group-lag.js'
+import type { Diagnosis } from '../../../src/observe/diagnosis/report/diagnose.js'
 import { MAX_SEARCHED_BYTES } from '../../../src/observe/inspect/lag.js'
 import type { KafkaOperations } from '../../../src/operations/kafka-operations.js'
 import { startKafka } from '../../support/client/kafka-fixture.js'

@@ -3,7 +3,7 @@
 import type { Test } from 'tap'
 import type { TestParts } from '../../../src/harness/test-brokers.js'
 import { type RunningBroker, startBroker } from '../../../src/index.js'
-import { isOpen } from '../../../src/observe/diagnosis/history-view.js'
+import { isOpen } from '../../../src/observe/diagnosis/evidence/history-view.js'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { fetchBody } from '../../support/requests/fetch-requests.js'
 import { ASSIGNMENT, joinBody } from '../../support/requests/group-requests.js'

@@ -1,5 +1,5 @@
 import { Admin } from '../../../admin/admin.js'
-import { transactionsOverview } from '../../../observe/diagnosis/transactions.js'
+import { transactionsOverview } from '../../../observe/diagnosis/evidence/transactions.js'
 import type { CommandContext, CommandOutput } from '../../context/command.js'
 import { UsageError } from '../../parsing/usage.js'
 

@@ -3,11 +3,15 @@ import type { BrokerDiagnosis } from '../../../console/clients/routes.js'
 import { addressText } from '../../../env/net/address-text.js'
 import { systemClock } from '../../../env/time/clock.js'
 import { CONSOLE_PATH } from '../../../harness/control/endpoint.js'
-import { type Diagnosis, diagnose, EMPTY_DIAGNOSIS } from '../../../observe/diagnosis/diagnose.js'
-import { gatherEvidence } from '../../../observe/diagnosis/evidence.js'
-import { about, finding } from '../../../observe/diagnosis/finding.js'
-import { listProblems, type Problem } from '../../../observe/diagnosis/problems.js'
-import type { CommandTarget } from '../../../observe/diagnosis/remedies/command.js'
+import type { CommandTarget } from '../../../observe/diagnosis/evidence/evidence.js'
+import { gatherEvidence } from '../../../observe/diagnosis/evidence/evidence.js'
+import {
+  type Diagnosis,
+  diagnose,
+  EMPTY_DIAGNOSIS,
+} from '../../../observe/diagnosis/report/diagnose.js'
+import { listProblems, type Problem } from '../../../observe/diagnosis/report/problems.js'
+import { about, finding } from '../../../observe/diagnosis/rules/finding.js'
 import type { CommandContext, CommandOutput } from '../../context/command.js'
 import { readClientConfig } from '../../context/command-config.js'
 import { controlUrl, hasControlUrl } from '../../context/control-client.js'

@@ -5,8 +5,8 @@ import {
   mergeActivity,
 } from '../../../observe/diagnosis/activity/model.js'
 import type { ListedFailure } from '../../../observe/diagnosis/checks/failed-requests.js'
-import type { Diagnosis } from '../../../observe/diagnosis/diagnose.js'
-import { type Problem, subjectText } from '../../../observe/diagnosis/problems.js'
+import type { Diagnosis } from '../../../observe/diagnosis/report/diagnose.js'
+import { type Problem, subjectText } from '../../../observe/diagnosis/report/problems.js'
 import { counted, formatDuration, listed } from '../../../util/format.js'
 import { groupBy } from '../../../util/group-by.js'
 import { type Paint, plain } from '../../terminal/paint.js'

@@ -6,9 +6,9 @@ import {
   mergeActivity,
 } from '../../../observe/diagnosis/activity/model.js'
 import type { ListedFailure } from '../../../observe/diagnosis/checks/failed-requests.js'
-import type { Diagnosis } from '../../../observe/diagnosis/diagnose.js'
-import type { Finding } from '../../../observe/diagnosis/finding.js'
-import { MAX_EVIDENCE, type Problem } from '../../../observe/diagnosis/problems.js'
+import type { Diagnosis } from '../../../observe/diagnosis/report/diagnose.js'
+import { MAX_EVIDENCE, type Problem } from '../../../observe/diagnosis/report/problems.js'
+import type { Finding } from '../../../observe/diagnosis/rules/finding.js'
 import { listed } from '../../../util/format.js'
 import { groupBy } from '../../../util/group-by.js'
 

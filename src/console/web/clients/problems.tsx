@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks'
-import type { Problem } from '../../../observe/diagnosis/problems.js'
+import type { Problem } from '../../../observe/diagnosis/report/problems.js'
 import { listed } from '../../../util/format.js'
 import { groupBy } from '../../../util/group-by.js'
 import type { ClientsOverview } from '../../clients/clients.js'

@@ -1,4 +1,4 @@
-import type { Finding } from '../../../observe/diagnosis/finding.js'
+import type { Finding } from '../../../observe/diagnosis/rules/finding.js'
 import { linkTo } from '../location.js'
 import { InlineMarkdown } from './display.js'
 

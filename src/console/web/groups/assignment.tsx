@@ -1,5 +1,8 @@
 import type { GroupMemberView } from '../../../admin/views.js'
-import type { GroupDetail, ReadPartition } from '../../../observe/diagnosis/group-detail.js'
+import type {
+  GroupDetail,
+  ReadPartition,
+} from '../../../observe/diagnosis/evidence/group-detail.js'
 import { request } from '../api.js'
 import { ConfirmButton } from '../components/confirm-button.js'
 import { formatNumber } from '../components/format.js'

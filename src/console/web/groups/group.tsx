@@ -1,5 +1,9 @@
 import { useState } from 'preact/hooks'
-import { hasUnknownLag, totalLag, unknownLagReason } from '../../../observe/diagnosis/group-lag.js'
+import {
+  hasUnknownLag,
+  totalLag,
+  unknownLagReason,
+} from '../../../observe/diagnosis/evidence/group-lag.js'
 import type { DiagnosedGroup } from '../../groups/routes.js'
 import { type ApiError, get, request, useQuery } from '../api.js'
 import { ProblemCard } from '../clients/problems.js'

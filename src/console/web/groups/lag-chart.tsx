@@ -1,4 +1,4 @@
-import type { LagPoint } from '../../../observe/diagnosis/lag-history.js'
+import type { LagPoint } from '../../../observe/diagnosis/evidence/lag-history.js'
 import { plural } from '../../../util/format.js'
 import { formatDuration, formatNumber } from '../components/format.js'
 

@@ -1,5 +1,8 @@
-import type { GroupDetail, ReadPartition } from '../../../observe/diagnosis/group-detail.js'
-import { partitionLag } from '../../../observe/diagnosis/group-lag.js'
+import type {
+  GroupDetail,
+  ReadPartition,
+} from '../../../observe/diagnosis/evidence/group-detail.js'
+import { partitionLag } from '../../../observe/diagnosis/evidence/group-lag.js'
 import { Tag } from '../components/display.js'
 import { formatNumber } from '../components/format.js'
 import { type Column, Table } from '../components/table.js'

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks'
-import type { Rebalance } from '../../../observe/diagnosis/rebalance.js'
+import type { Rebalance } from '../../../observe/diagnosis/evidence/rebalance.js'
 import type { CaptureGap } from '../../../traffic/capture/exchange.js'
 import { get, useQuery } from '../api.js'
 import { EmptyState, ErrorAlert } from '../components/display.js'

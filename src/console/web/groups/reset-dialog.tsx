@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks'
-import type { GroupDetail } from '../../../observe/diagnosis/group-detail.js'
+import type { GroupDetail } from '../../../observe/diagnosis/evidence/group-detail.js'
 import type { ResetStep } from '../../groups/reset.js'
 import { post } from '../api.js'
 import { Dialog } from '../components/dialog.js'

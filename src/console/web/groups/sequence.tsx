@@ -1,4 +1,4 @@
-import type { Arrow, Rebalance } from '../../../observe/diagnosis/rebalance.js'
+import type { Arrow, Rebalance } from '../../../observe/diagnosis/evidence/rebalance.js'
 import { formatDuration } from '../components/format.js'
 import { linkTo } from '../location.js'
 

@@ -1,4 +1,4 @@
-import type { GroupDetail } from '../../../observe/diagnosis/group-detail.js'
+import type { GroupDetail } from '../../../observe/diagnosis/evidence/group-detail.js'
 import type { ShareRecordRow } from '../../groups/share-records.js'
 import { get, useQuery } from '../api.js'
 import { EmptyState, ErrorAlert, Tag, type Tone } from '../components/display.js'

@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
-import type { Finding } from '../../../observe/diagnosis/finding.js'
+import type { Finding } from '../../../observe/diagnosis/rules/finding.js'
 import type { ExchangeDetail } from '../../../traffic/capture/views.js'
 import { get, useQuery } from '../api.js'
 import { ErrorAlert, InlineMarkdown } from '../components/display.js'

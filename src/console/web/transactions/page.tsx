@@ -1,7 +1,7 @@
 import type {
   ActiveProducer,
   TransactionsOverview,
-} from '../../../observe/diagnosis/transactions.js'
+} from '../../../observe/diagnosis/evidence/transactions.js'
 import { get, post, useQuery } from '../api.js'
 import { ConfirmButton } from '../components/confirm-button.js'
 import { EmptyState, ErrorAlert, Tag, type Tone } from '../components/display.js'

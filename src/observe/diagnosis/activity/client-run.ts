@@ -1,7 +1,7 @@
 import type { ConnectionHistory } from '../../history/connection-history.js'
 import type { GroupOffset, JoinAttempt } from '../../history/lookup-history.js'
 import type { MemberHistory } from '../../history/member-history.js'
-import type { Reader } from '../history-view.js'
+import type { Reader } from '../evidence/history-view.js'
 
 /** One run of a producer, a consumer or another client: the connections that belong together. */
 export class ClientRun {

@@ -7,7 +7,7 @@ import { groupBy } from '../../../util/group-by.js'
 import type { ConnectionHistory } from '../../history/connection-history.js'
 import type { MemberHistory } from '../../history/member-history.js'
 import { NEVER } from '../../history/read-history.js'
-import type { HistoryView, Reader } from '../history-view.js'
+import type { HistoryView, Reader } from '../evidence/history-view.js'
 import { ClientRun, closedMsOf } from './client-run.js'
 
 /** The order of first fetches within this time, in ms, does not show which one is a member's. */

@@ -5,10 +5,16 @@ import { counted, formatDuration, listed } from '../../../util/format.js'
 import { groupBy } from '../../../util/group-by.js'
 import { NEVER } from '../../history/read-history.js'
 import { COMMAND_CLIENT_ID } from '../checks/failure-recovery.js'
-import { PROBLEM_MS } from '../evidence.js'
-import { about, clientSubject, finding, groupSubject, type SubjectFinding } from '../finding.js'
-import { clientName } from '../history-view.js'
-import type { RuleName } from '../rules.js'
+import { PROBLEM_MS } from '../evidence/evidence.js'
+import { clientName } from '../evidence/history-view.js'
+import {
+  about,
+  clientSubject,
+  finding,
+  groupSubject,
+  type SubjectFinding,
+} from '../rules/finding.js'
+import type { RuleName } from '../rules/rules.js'
 import { LONG_WAIT_MS } from './consumer-sentence.js'
 import type { ActivityContext, ObservedClient } from './context.js'
 import type { PartitionRead } from './partition-reads.js'

@@ -2,8 +2,8 @@ import type { TopicPartition } from '../../../protocol/topic-partition.js'
 import { groupBy } from '../../../util/group-by.js'
 import type { GroupOffset, ListedOffsets } from '../../history/lookup-history.js'
 import { NEVER } from '../../history/read-history.js'
-import type { HistoryView, Reader } from '../history-view.js'
-import type { PartitionState } from '../topic-state.js'
+import type { HistoryView, Reader } from '../evidence/history-view.js'
+import type { PartitionState } from '../evidence/topic-state.js'
 import type { ClientRun } from './client-run.js'
 
 /** The origin of a consumer's first offset. With `other`, it matches none that the consumer has requested. */

@@ -1,16 +1,15 @@
 import { partitionName } from '../../../protocol/topic-partition.js'
-import { formatDuration } from '../../../util/format.js'
+import { formatDuration, listText } from '../../../util/format.js'
 import { groupBy } from '../../../util/group-by.js'
-import { type Evidence, recordAt } from '../evidence.js'
-import { about, finding, type SubjectFinding } from '../finding.js'
-import { isOpen, type Reader } from '../history-view.js'
-import { listText } from '../rebalance.js'
+import { type Evidence, recordAt } from '../evidence/evidence.js'
+import { isOpen, type Reader } from '../evidence/history-view.js'
 import {
   type ActiveProducer,
   type BlockedPartition,
   type TransactionsOverview,
   transactionsOverview,
-} from '../transactions.js'
+} from '../evidence/transactions.js'
+import { about, finding, type SubjectFinding } from '../rules/finding.js'
 
 /** Time in ms without a write. It is half of the default `transaction.timeout.ms`. */
 const IDLE_TRANSACTION_MS = 30_000

@@ -3,19 +3,24 @@ import type { Exchange } from '../../../traffic/capture/exchange.js'
 import type { Background } from '../../../traffic/explain/story/sentence.js'
 import { describeObserved } from '../../../traffic/explain/story/story.js'
 import { isExpectedError } from '../../../traffic/routine.js'
-import { formatDuration } from '../../../util/format.js'
-import type { Evidence } from '../evidence.js'
-import { about, clientSubject, type Finding, finding, type SubjectFinding } from '../finding.js'
-import { listText } from '../rebalance.js'
+import { formatDuration, listText } from '../../../util/format.js'
+import type { Evidence } from '../evidence/evidence.js'
+import type { TopicStates } from '../evidence/topic-state.js'
+import {
+  about,
+  clientSubject,
+  type Finding,
+  finding,
+  type SubjectFinding,
+} from '../rules/finding.js'
+import type { RuleName } from '../rules/rules.js'
+import { ruleOf } from './error-rules.js'
 import {
   fetchMaxWaitMs,
   latestAttempts,
   type RecentClient,
   recentClients,
-} from '../recent-clients.js'
-import type { RuleName } from '../rules.js'
-import type { TopicStates } from '../topic-state.js'
-import { ruleOf } from './error-rules.js'
+} from './recent-clients.js'
 
 /** APIs that wait for other members. The group's findings cover them. */
 const REBALANCE_APIS: ReadonlySet<string> = new Set(['JoinGroup', 'SyncGroup'])

@@ -1,10 +1,16 @@
 import { partitionName } from '../../../protocol/topic-partition.js'
+import { listText } from '../../../util/format.js'
 import { groupBy } from '../../../util/group-by.js'
-import type { Evidence } from '../evidence.js'
-import { about, clientSubject, finding, type Subject, type SubjectFinding } from '../finding.js'
-import { clientName, isOpen } from '../history-view.js'
-import { listText } from '../rebalance.js'
-import { isMisspelling } from '../spelling.js'
+import type { Evidence } from '../evidence/evidence.js'
+import { clientName, isOpen } from '../evidence/history-view.js'
+import { isMisspelling } from '../evidence/spelling.js'
+import {
+  about,
+  clientSubject,
+  finding,
+  type Subject,
+  type SubjectFinding,
+} from '../rules/finding.js'
 
 /** The number of connections from one client id to one broker that is worth a note. */
 const MANY_CONNECTIONS = 50

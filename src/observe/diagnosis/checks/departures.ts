@@ -4,11 +4,17 @@ import { partitionName } from '../../../protocol/topic-partition.js'
 import { formatDuration } from '../../../util/format.js'
 import type { MemberHistory } from '../../history/member-history.js'
 import { NEVER } from '../../history/read-history.js'
-import { ago, type ConsumedPartition, type Evidence, PROBLEM_MS, recordAt } from '../evidence.js'
-import { about, finding, groupSubject, type SubjectFinding } from '../finding.js'
-import { endOf, isOpen, type Reader } from '../history-view.js'
-import { newCodec } from '../new-codec.js'
+import {
+  ago,
+  type ConsumedPartition,
+  type Evidence,
+  PROBLEM_MS,
+  recordAt,
+} from '../evidence/evidence.js'
+import { endOf, isOpen, type Reader } from '../evidence/history-view.js'
+import { about, finding, groupSubject, type SubjectFinding } from '../rules/finding.js'
 import { unlessRestarted } from './member-recovery.js'
+import { newCodec } from './new-codec.js'
 import { STALL_MS } from './progress.js'
 
 /** Time in ms in which a consumer that closes ends its connections, or one that fails exits. */

@@ -2,7 +2,7 @@
 
 import { ErrorCode, type ErrorName, isRetriableCode } from '../../../protocol/errors.js'
 import type { FailureEvent } from '../../history/failures.js'
-import type { RuleName } from '../rules.js'
+import type { RuleName } from '../rules/rules.js'
 
 const ERROR_RULES: Readonly<Partial<Record<ErrorName, RuleName>>> = {
   COORDINATOR_NOT_AVAILABLE: 'no-coordinator',

@@ -6,14 +6,19 @@ import { errorReferences } from '../../../protocol/reference/errors.js'
 import { describeReason } from '../../../protocol/rejection.js'
 import { counted } from '../../../util/format.js'
 import { type Failure, SERIES_GAP_MS } from '../../history/failures.js'
-import { ago, type Evidence, PROBLEM_MS } from '../evidence.js'
-import { about, finding, possiblyFixed, type Subject, type SubjectFinding } from '../finding.js'
-import { clientName, isOpen } from '../history-view.js'
-import { isDefaultClientId } from '../recent-clients.js'
-import { libraryOf } from '../remedies/libraries.js'
-import type { RemedyFacts } from '../remedies/remedy.js'
-import type { RuleName } from '../rules.js'
-import { isMisspelling } from '../spelling.js'
+import { ago, type Evidence, PROBLEM_MS } from '../evidence/evidence.js'
+import { clientName, isOpen } from '../evidence/history-view.js'
+import { libraryOf } from '../evidence/libraries.js'
+import { isMisspelling } from '../evidence/spelling.js'
+import {
+  about,
+  finding,
+  possiblyFixed,
+  type Subject,
+  type SubjectFinding,
+} from '../rules/finding.js'
+import type { RemedyFacts } from '../rules/remedies/remedy.js'
+import type { RuleName } from '../rules/rules.js'
 import { isAdminApi, isTransient, ruleOf } from './error-rules.js'
 import {
   COMMAND_CLIENT_ID,
@@ -25,6 +30,7 @@ import {
   topicOf,
 } from './failure-recovery.js'
 import { missingAcls } from './missing-acls.js'
+import { isDefaultClientId } from './recent-clients.js'
 import { adviceForReason, ENDED_EPOCH, REPEATED_NONCE } from './rejection-advice.js'
 
 /** A transient error is a problem once it has recurred for this time, in ms. */

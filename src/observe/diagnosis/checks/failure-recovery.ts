@@ -3,10 +3,10 @@
 import { ApiKey, type ApiName } from '../../../protocol/api-keys.js'
 import type { ConnectionHistory } from '../../history/connection-history.js'
 import { type Failure, SERIES_GAP_MS } from '../../history/failures.js'
-import type { Evidence } from '../evidence.js'
-import { isDefaultClientId } from '../recent-clients.js'
-import type { RuleName } from '../rules.js'
+import type { Evidence } from '../evidence/evidence.js'
+import type { RuleName } from '../rules/rules.js'
 import { isAdminApi, isTransient, ruleOf } from './error-rules.js'
+import { isDefaultClientId } from './recent-clients.js'
 
 /** The client id of the samsa command, which reports its errors itself. */
 export const COMMAND_CLIENT_ID = 'samsa'

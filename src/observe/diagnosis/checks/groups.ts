@@ -1,8 +1,11 @@
 import { partitionName } from '../../../protocol/topic-partition.js'
-import { counted, formatDuration } from '../../../util/format.js'
+import { counted, formatDuration, listText } from '../../../util/format.js'
 import { groupBy } from '../../../util/group-by.js'
 import type { MemberHistory } from '../../history/member-history.js'
-import { ago, type Evidence, PROBLEM_MS } from '../evidence.js'
+import { ago, type Evidence, PROBLEM_MS } from '../evidence/evidence.js'
+import type { GroupDetail } from '../evidence/group-detail.js'
+import { knownLag, partitionLag } from '../evidence/group-lag.js'
+import { endOf } from '../evidence/history-view.js'
 import {
   about,
   type Finding,
@@ -10,14 +13,10 @@ import {
   groupSubject,
   type Subject,
   type SubjectFinding,
-} from '../finding.js'
-import type { GroupDetail } from '../group-detail.js'
-import { diagnoseGroup } from '../group-diagnosis.js'
-import { knownLag, partitionLag } from '../group-lag.js'
-import { endOf } from '../history-view.js'
-import { listText } from '../rebalance.js'
-import { separateGroups } from '../remedies/consumers.js'
+} from '../rules/finding.js'
+import { separateGroups } from '../rules/remedies/consumers.js'
 import { COMMAND_CLIENT_ID } from './failure-recovery.js'
+import { diagnoseGroup } from './group-diagnosis.js'
 import { unlessRecovered } from './member-recovery.js'
 
 /** Partitions have no owner between the two rounds of a cooperative rebalance. */

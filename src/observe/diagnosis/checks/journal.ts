@@ -1,11 +1,17 @@
 import { hasProducerId } from '../../../protocol/records/index.js'
 import type { JournalEntry } from '../../journal-entry.js'
-import type { ClientWarning } from '../client-warning.js'
-import { recordWarnings } from '../client-warnings.js'
-import type { Evidence } from '../evidence.js'
-import { about, clientSubject, finding, groupSubject, type SubjectFinding } from '../finding.js'
-import { journalEvents } from '../journal-events.js'
-import { type Events, endOf } from '../warnings/evidence.js'
+import type { Evidence } from '../evidence/evidence.js'
+import { journalEvents } from '../evidence/journal-events.js'
+import {
+  about,
+  clientSubject,
+  finding,
+  groupSubject,
+  type SubjectFinding,
+} from '../rules/finding.js'
+import type { ClientWarning } from './warnings/client-warning.js'
+import { recordWarnings } from './warnings/client-warnings.js'
+import { type Events, endOf } from './warnings/evidence.js'
 
 /** Converts the warnings that only the journal shows. */
 export function* journalFindings(

@@ -1,12 +1,18 @@
 import { partitionName, type TopicPartition } from '../../../protocol/topic-partition.js'
 import type { MemberHistory } from '../../history/member-history.js'
 import { LOOP_DELIVERIES, NEVER } from '../../history/read-history.js'
-import { ago, type ConsumedPartition, type Evidence, PROBLEM_MS, recordAt } from '../evidence.js'
-import { about, finding, groupSubject, type SubjectFinding } from '../finding.js'
-import { clientName, type HistoryView, type Reader } from '../history-view.js'
-import { newCodec } from '../new-codec.js'
-import { checkCodec } from '../remedies/consumers.js'
-import { streamsPartitions } from '../streams-partitions.js'
+import {
+  ago,
+  type ConsumedPartition,
+  type Evidence,
+  PROBLEM_MS,
+  recordAt,
+} from '../evidence/evidence.js'
+import { clientName, type HistoryView, type Reader } from '../evidence/history-view.js'
+import { streamsPartitions } from '../evidence/streams-partitions.js'
+import { about, finding, groupSubject, type SubjectFinding } from '../rules/finding.js'
+import { checkCodec } from '../rules/remedies/consumers.js'
+import { newCodec } from './new-codec.js'
 
 /** Number of returns to one offset that are worth a note after the group has moved on. */
 const MIN_RETRIES = 2

@@ -2,9 +2,9 @@
 
 import type { MemberHistory } from '../../history/member-history.js'
 import { NEVER } from '../../history/read-history.js'
-import type { Evidence } from '../evidence.js'
-import { possiblyFixed, type SubjectFinding } from '../finding.js'
-import { endOf } from '../history-view.js'
+import type { Evidence } from '../evidence/evidence.js'
+import { endOf } from '../evidence/history-view.js'
+import { possiblyFixed, type SubjectFinding } from '../rules/finding.js'
 import { hasReplacement, isRecognizable, resolve } from './failure-recovery.js'
 
 type Timeout = 'sessionTimeoutMs' | 'rebalanceTimeoutMs'

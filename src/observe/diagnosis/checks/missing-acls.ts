@@ -2,7 +2,7 @@
 
 import type { ApiName } from '../../../protocol/api-keys.js'
 import type { Failure } from '../../history/failures.js'
-import type { MissingAcl } from '../remedies/remedy.js'
+import type { MissingAcl } from '../rules/remedies/remedy.js'
 
 /** The requests that need another operation than those of consumers and transactional producers. */
 const OPERATIONS: Readonly<Partial<Record<ApiName, string>>> = {

@@ -7,12 +7,18 @@ import { crc32 } from '../../../protocol/records/legacy/message.js'
 import { listed } from '../../../util/format.js'
 import { groupBy } from '../../../util/group-by.js'
 import type { ConnectionHistory } from '../../history/connection-history.js'
-import { type Evidence, PROBLEM_MS } from '../evidence.js'
-import { about, type Finding, finding, possiblyFixed, type SubjectFinding } from '../finding.js'
-import { clientName } from '../history-view.js'
-import { type Library, libraryOf } from '../remedies/libraries.js'
-import { MURMUR2_PARTITIONERS } from '../remedies/producers.js'
-import type { PartitionState } from '../topic-state.js'
+import { type Evidence, PROBLEM_MS } from '../evidence/evidence.js'
+import { clientName } from '../evidence/history-view.js'
+import { type Library, libraryOf } from '../evidence/libraries.js'
+import type { PartitionState } from '../evidence/topic-state.js'
+import {
+  about,
+  type Finding,
+  finding,
+  possiblyFixed,
+  type SubjectFinding,
+} from '../rules/finding.js'
+import { MURMUR2_PARTITIONERS } from '../rules/remedies/producers.js'
 
 /** Limits of the sample: partitions in all topics, and records and bytes in each partition. */
 const MAX_PARTITIONS = 100

@@ -2,9 +2,9 @@
 
 import type { MemberHistory } from '../../history/member-history.js'
 import { NEVER } from '../../history/read-history.js'
-import { ago, type Evidence } from '../evidence.js'
-import { finding, type SubjectFinding } from '../finding.js'
-import { libraryOfMember } from '../remedies/libraries.js'
+import { ago, type Evidence } from '../evidence/evidence.js'
+import { libraryOfMember } from '../evidence/libraries.js'
+import { finding, type SubjectFinding } from '../rules/finding.js'
 import { INACTIVE_MS } from './progress.js'
 
 /** Replaces a `not-fetching` note if its member is still working on the records that it has. */

@@ -4,10 +4,10 @@ import { ApiKey } from '../../../protocol/api-keys.js'
 import { formatDuration } from '../../../util/format.js'
 import { groupBy } from '../../../util/group-by.js'
 import type { ConnectionHistory } from '../../history/connection-history.js'
-import { ago, type Evidence, PROBLEM_MS } from '../evidence.js'
-import { about, finding, type SubjectFinding } from '../finding.js'
-import { clientName } from '../history-view.js'
-import { reachableTransactions } from '../transactions.js'
+import { ago, type Evidence, PROBLEM_MS } from '../evidence/evidence.js'
+import { clientName } from '../evidence/history-view.js'
+import { reachableTransactions } from '../evidence/transactions.js'
+import { about, finding, type SubjectFinding } from '../rules/finding.js'
 
 const YEAR_MS = 365 * 24 * 3_600_000
 

@@ -1,12 +1,11 @@
 // Compares the positions of current members with their commits and with the logs.
 
 import { partitionName } from '../../../protocol/topic-partition.js'
-import { counted, formatDuration } from '../../../util/format.js'
+import { counted, formatDuration, listText } from '../../../util/format.js'
 import { groupBy } from '../../../util/group-by.js'
-import { type ConsumedPartition, type Evidence, PROBLEM_MS } from '../evidence.js'
-import { about, finding, groupSubject, type SubjectFinding } from '../finding.js'
-import { isOpen, type Reader } from '../history-view.js'
-import { listText } from '../rebalance.js'
+import { type ConsumedPartition, type Evidence, PROBLEM_MS } from '../evidence/evidence.js'
+import { isOpen, type Reader } from '../evidence/history-view.js'
+import { about, finding, groupSubject, type SubjectFinding } from '../rules/finding.js'
 
 /** It exceeds the longest default commit interval, which is Kafka Connect's 60 s. */
 export const STALL_MS = 70_000

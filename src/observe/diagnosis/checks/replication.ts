@@ -4,11 +4,10 @@ import { ifSupported } from '../../../admin/if-supported.js'
 import { describeAllBrokers } from '../../../client/describe-cluster.js'
 import { addressText } from '../../../env/net/address-text.js'
 import { partitionName } from '../../../protocol/topic-partition.js'
-import { counted } from '../../../util/format.js'
+import { counted, listText } from '../../../util/format.js'
 import { minIsrOf } from '../../inspect/min-isr.js'
-import type { Evidence } from '../evidence.js'
-import { about, finding, type SubjectFinding } from '../finding.js'
-import { listText } from '../rebalance.js'
+import type { Evidence } from '../evidence/evidence.js'
+import { about, finding, type SubjectFinding } from '../rules/finding.js'
 
 /** One missing broker can affect every topic. The others are only counted. */
 const MAX_LISTED_TOPICS = 3

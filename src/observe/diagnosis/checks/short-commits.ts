@@ -1,11 +1,15 @@
 import { partitionName } from '../../../protocol/topic-partition.js'
-import { formatDuration } from '../../../util/format.js'
+import { formatDuration, listText } from '../../../util/format.js'
 import { groupBy } from '../../../util/group-by.js'
 import type { MemberHistory } from '../../history/member-history.js'
-import { type ConsumedPartition, type Evidence, PROBLEM_MS, recordAt } from '../evidence.js'
-import { about, finding, groupSubject, type SubjectFinding } from '../finding.js'
-import { endOf } from '../history-view.js'
-import { listText } from '../rebalance.js'
+import {
+  type ConsumedPartition,
+  type Evidence,
+  PROBLEM_MS,
+  recordAt,
+} from '../evidence/evidence.js'
+import { endOf } from '../evidence/history-view.js'
+import { about, finding, groupSubject, type SubjectFinding } from '../rules/finding.js'
 import { currentReaders, INACTIVE_MS, STALL_MS } from './progress.js'
 
 /** Finds members that have fetched everything, and then committed the offset of each last record. */

@@ -58,4 +58,4 @@ export const CLUSTER_RULES = {
         `To accept writes without them, run ${command('configs set', ['topic', topics[0]!, `min.insync.replicas=${configValue}`])}.`,
     ],
   },
-} satisfies Record<string, Rule>
+} as const satisfies Record<string, Rule>

@@ -1,4 +1,4 @@
-import { createAcls } from '../remedies/security.js'
+import { createAcls } from './remedies/security.js'
 import type { Rule } from './rule.js'
 
 export const CONNECTION_RULES = {
@@ -101,4 +101,4 @@ export const CONNECTION_RULES = {
       'An application that creates a client for each request, and does not close it, leaks connections.',
     remedy: 'Create one producer for the process, and reuse it.',
   },
-} satisfies Record<string, Rule>
+} as const satisfies Record<string, Rule>

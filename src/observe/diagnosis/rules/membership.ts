@@ -1,8 +1,8 @@
-import { closeOnExit, keepSession, refreshAssignment } from '../remedies/consumers.js'
+import { closeOnExit, keepSession, refreshAssignment } from './remedies/consumers.js'
 import type { Rule } from './rule.js'
 
 /** The symptoms of a member that fails or is removed. */
-export const MEMBER_SYMPTOMS: readonly string[] = [
+export const MEMBER_SYMPTOMS = [
   'abandoned-batch',
   'commit-rejected',
   'disconnected-member',
@@ -18,7 +18,7 @@ export const MEMBER_SYMPTOMS: readonly string[] = [
   'rebalancing',
   'repeated-joins',
   'still-processing',
-]
+] as const
 
 export const MEMBERSHIP_RULES = {
   'inconsistent-protocol': {
@@ -118,4 +118,4 @@ export const MEMBERSHIP_RULES = {
     cause: 'Its consumers have stopped, or assign their partitions manually.',
     remedy: 'If the records should be processed now, start a consumer.',
   },
-} satisfies Record<string, Rule>
+} as const satisfies Record<string, Rule>

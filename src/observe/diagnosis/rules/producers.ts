@@ -1,4 +1,4 @@
-import { useMurmur2 } from '../remedies/producers.js'
+import { useMurmur2 } from './remedies/producers.js'
 import type { Rule } from './rule.js'
 
 export const PRODUCER_RULES = {
@@ -114,4 +114,4 @@ export const PRODUCER_RULES = {
         : 'Use an idempotent producer, or ignore duplicates in the consumer.',
     absorbs: ['no-response'],
   },
-} satisfies Record<string, Rule>
+} as const satisfies Record<string, Rule>

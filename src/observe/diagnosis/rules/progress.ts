@@ -1,3 +1,4 @@
+import { MEMBER_SYMPTOMS } from './membership.js'
 import {
   commitProgress,
   handleFailure,
@@ -5,8 +6,7 @@ import {
   installCodec,
   readFromStart,
   resumeFetching,
-} from '../remedies/consumers.js'
-import { MEMBER_SYMPTOMS } from './membership.js'
+} from './remedies/consumers.js'
 import type { Rule } from './rule.js'
 
 export const PROGRESS_RULES = {
@@ -176,4 +176,4 @@ export const PROGRESS_RULES = {
     cause: 'The consumer fetches only empty partitions.',
     remedy: 'Assign the other partitions, or check the members that own them.',
   },
-} satisfies Record<string, Rule>
+} as const satisfies Record<string, Rule>

@@ -1,6 +1,6 @@
-import type { Remedy } from '../remedies/remedy.js'
+import type { Remedy } from './remedies/remedy.js'
 
-export interface Rule {
+export interface Rule<Name extends string = string> {
   /**
    * - `bad`: a problem with an error response, a missing response or a fault in the cluster.
    * - `warn`: a problem in which records are held back, repeated or skipped.
@@ -12,5 +12,5 @@ export interface Rule {
   readonly cause: string
   readonly remedy: Remedy
   /** The rules that report its symptoms, which become its evidence if their subjects are related. */
-  readonly absorbs?: readonly string[]
+  readonly absorbs?: readonly Name[]
 }

@@ -1,4 +1,4 @@
-import { readFromStart } from '../remedies/consumers.js'
+import { readFromStart } from './remedies/consumers.js'
 import type { Rule } from './rule.js'
 
 export const SHARE_GROUP_RULES = {
@@ -30,4 +30,4 @@ export const SHARE_GROUP_RULES = {
     remedy:
       'Set the group config `share.auto.offset.reset=earliest` before its first member joins.',
   },
-} satisfies Record<string, Rule>
+} as const satisfies Record<string, Rule>

@@ -74,4 +74,4 @@ export const TRANSACTION_RULES = {
     cause: '`read_committed` consumers skip the records of aborted transactions.',
     remedy: 'Commit the transaction in the producer.',
   },
-} satisfies Record<string, Rule>
+} as const satisfies Record<string, Rule>

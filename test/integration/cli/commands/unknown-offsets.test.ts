@@ -4,7 +4,10 @@ import { type DiagramState, leaderOf } from '../../../../src/console/diagram/mod
 import { loadConsole } from '../../../../src/console/load-console.js'
 import { MemoryDisk } from '../../../../src/env/disk/memory-disk.js'
 import { TestBroker } from '../../../../src/harness/test-broker.js'
-import { type GroupDetail, groupDetail } from '../../../../src/observe/diagnosis/group-detail.js'
+import {
+  type GroupDetail,
+  groupDetail,
+} from '../../../../src/observe/diagnosis/evidence/group-detail.js'
 import {
   WriteShareGroupStateRequest,
   WriteShareGroupStateResponse,

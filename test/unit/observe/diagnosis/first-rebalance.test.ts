@@ -1,5 +1,5 @@
 import t from 'tap'
-import { earlyRebalances } from '../../../../src/observe/diagnosis/first-rebalance.js'
+import { earlyRebalances } from '../../../../src/observe/diagnosis/evidence/first-rebalance.js'
 import type { JournalEntry } from '../../../../src/observe/journal-entry.js'
 
 const entry = (api: string, memberId: string, monotonicMs: number) =>

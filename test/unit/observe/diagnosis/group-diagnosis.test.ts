@@ -1,8 +1,11 @@
 import t from 'tap'
-import type { GroupDetail, ReadPartition } from '../../../../src/observe/diagnosis/group-detail.js'
-import { diagnoseGroup } from '../../../../src/observe/diagnosis/group-diagnosis.js'
-import { GroupTraffic } from '../../../../src/observe/diagnosis/group-traffic.js'
-import type { ShareState } from '../../../../src/observe/diagnosis/share-state.js'
+import { diagnoseGroup } from '../../../../src/observe/diagnosis/checks/group-diagnosis.js'
+import type {
+  GroupDetail,
+  ReadPartition,
+} from '../../../../src/observe/diagnosis/evidence/group-detail.js'
+import { GroupTraffic } from '../../../../src/observe/diagnosis/evidence/group-traffic.js'
+import type { ShareState } from '../../../../src/observe/diagnosis/evidence/share-state.js'
 import { ApiKey, type ApiName } from '../../../../src/protocol/api-keys.js'
 import type { Exchange } from '../../../../src/traffic/capture/exchange.js'
 import { requestFrame } from '../../../support/network/server-fixture.js'

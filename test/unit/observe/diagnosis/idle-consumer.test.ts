@@ -1,12 +1,15 @@
 import t from 'tap'
-import type { GroupDetail, ReadPartition } from '../../../../src/observe/diagnosis/group-detail.js'
 import {
   type ClusterState,
   diagnoseIdleConsumer,
   type FetchPosition,
   type Reader,
-} from '../../../../src/observe/diagnosis/idle-consumer.js'
-import type { PartitionState } from '../../../../src/observe/diagnosis/topic-state.js'
+} from '../../../../src/observe/diagnosis/checks/idle-consumer.js'
+import type {
+  GroupDetail,
+  ReadPartition,
+} from '../../../../src/observe/diagnosis/evidence/group-detail.js'
+import type { PartitionState } from '../../../../src/observe/diagnosis/evidence/topic-state.js'
 import { assertMatch } from '../../../support/assert-match.js'
 
 const at = (fetchOffset: number, more: Partial<FetchPosition> = {}): FetchPosition => ({

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { LagHistory } from '../../../../src/observe/diagnosis/lag-history.js'
+import { LagHistory } from '../../../../src/observe/diagnosis/evidence/lag-history.js'
 
 const MEMBER = {
   memberId: 'm',

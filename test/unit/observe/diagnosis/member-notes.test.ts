@@ -1,6 +1,6 @@
 import t from 'tap'
-import type { GroupDetail } from '../../../../src/observe/diagnosis/group-detail.js'
-import { awaitedMembers } from '../../../../src/observe/diagnosis/member-notes.js'
+import type { GroupDetail } from '../../../../src/observe/diagnosis/evidence/group-detail.js'
+import { awaitedMembers } from '../../../../src/observe/diagnosis/report/member-notes.js'
 import type { JournalEntry } from '../../../../src/observe/journal-entry.js'
 
 const members = ['a', 'b'].map((clientId) => ({ clientId, memberId: `${clientId}-1` }))

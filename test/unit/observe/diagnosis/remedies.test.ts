@@ -1,12 +1,12 @@
 import t from 'tap'
-import { commandText } from '../../../../src/observe/diagnosis/remedies/command.js'
 import {
   LIBRARIES,
   type Library,
   libraryOf,
-} from '../../../../src/observe/diagnosis/remedies/libraries.js'
-import { writeRemedy } from '../../../../src/observe/diagnosis/remedies/remedy.js'
-import { RULES, type RuleName } from '../../../../src/observe/diagnosis/rules.js'
+} from '../../../../src/observe/diagnosis/evidence/libraries.js'
+import { commandText } from '../../../../src/observe/diagnosis/rules/remedies/command.js'
+import { writeRemedy } from '../../../../src/observe/diagnosis/rules/remedies/remedy.js'
+import { RULES, type RuleName } from '../../../../src/observe/diagnosis/rules/rules.js'
 
 const remedyOf = (rule: RuleName, library?: Library): string =>
   writeRemedy(RULES[rule].remedy, { library }, [])
