@@ -17,6 +17,7 @@ const latestKafka = ['java', 'maven', 'latest kafka']
 const kafkajsClusters = ['cluster', 'cluster-groups', 'tap'].map((name) => `compat/kafkajs/${name}`)
 const commandStart = ['e2e/cli/command']
 const shells = ['e2e/cli/completion', 'e2e/cli/shell-quoting']
+const projectEdges = ['e2e/projects/data-loss', 'e2e/projects/ownership']
 const consoleTopics = ['e2e/console/topics']
 const cleanerCrash = ['unit/storage/cleaner/crash']
 const slowStorage = ['unit/storage/large-batches', 'unit/storage/cleaner/model']
@@ -89,7 +90,7 @@ const ci = [
     without: [...commandStart, ...shells, 'e2e/cli/hostile-security'],
   },
   { name: 'shells', files: shells, tools: ['zsh', 'fish'] },
-  { name: 'projects', files: ['e2e/projects'], timeoutSeconds: 900 },
+  { name: 'projects', files: ['e2e/projects'], without: projectEdges, timeoutSeconds: 900 },
   { name: 'signals', files: ['e2e/signals'], tools: ['python', 'make'], timeoutSeconds: 3600 },
   { name: 'crash', files: ['crash/broker'], timeoutSeconds: 600 },
   {
@@ -195,6 +196,7 @@ const ci = [
 
 /** `.ci/run --full` adds these. */
 const full = [
+  { name: 'project-edges', files: projectEdges, timeoutSeconds: 900 },
   { name: 'tutorials', files: ['docs/tutorials'], tools: ['network namespaces'] },
   { name: 'advice', files: ['e2e/advice'], timeoutSeconds: 900 },
   {

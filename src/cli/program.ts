@@ -14,7 +14,7 @@ import {
 } from './parsing/parser.js'
 import { suggestion, UsageError } from './parsing/usage.js'
 import type { StartArguments } from './start/options/arguments.js'
-import { resolveStartArguments } from './start/options/resolve-arguments.js'
+import { resolveStartCommand } from './start/options/resolve-arguments.js'
 import { START } from './start/options/start-command.js'
 
 /** Summaries for the top-level help, by heading. */
@@ -198,7 +198,7 @@ async function parseStart(args: readonly string[]): Promise<Invocation> {
   const result = parseCommand(createRootCommand(), START, [...options, '--', ...files])
   if ('help' in result) return { kind: 'help', lines: isExplicit ? result.help : topLevelHelp() }
   if (result.parsed.has('version')) return { kind: 'version' }
-  return { kind: 'start', args: await resolveStartArguments(result.parsed, process.env) }
+  return { kind: 'start', args: await resolveStartCommand(result.parsed, process.env) }
 }
 
 /** @throws UsageError */

@@ -106,6 +106,7 @@ export abstract class TestBrokers implements RunningBrokers {
   protected readonly reporter: TestReporter
   readonly #warnings: TestWarnings
   readonly #scopes: TestScopes
+  #hasServedCommand = false
   #server: ControlServer | undefined
   protected registry: RegistryServer | undefined
   readonly #parts: TestParts
@@ -569,6 +570,11 @@ export abstract class TestBrokers implements RunningBrokers {
     })
   }
 
+  /** Whether one of samsa's commands has used the control API. */
+  get hasServedCommand(): boolean {
+    return this.#hasServedCommand
+  }
+
   /** Opens the schema registry's port, if enabled. @throws Error with a user-facing message */
   protected async openRegistry(options: BrokerOptions, bindsAllInterfaces = false): Promise<void> {
     this.registry = await openRegistry(options, this.#parts, bindsAllInterfaces)
@@ -609,7 +615,9 @@ export abstract class TestBrokers implements RunningBrokers {
       nowMs: () => this.#nowMs,
       logger: instruments.logger,
     }
-    return controlHandler(context, createConsole)
+    return controlHandler(context, createConsole, () => {
+      this.#hasServedCommand = true
+    })
   }
 
   /** The operations that only a standalone broker, or only a cluster, supports. */

@@ -401,7 +401,7 @@ export class SharedServer {
       this.lifecycle?.directoryFailed(directory.directoryId)
     }
     if (logs.directories.every(({ offline }) => offline)) {
-      this.fault(new Error('All log directories have failed', { cause }))
+      this.fault(new Error(`All log directories have failed (${cause.message})`, { cause }))
     } else if (directory === logs.metadataDirectory) {
       this.fault(new Error(`The metadata log directory ${directory.path} has failed`, { cause }))
     }

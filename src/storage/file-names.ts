@@ -31,6 +31,12 @@ export const REMOVAL_MARKER_FILE = '.samsa_removing'
 export const CLEAN_SHUTDOWN_FILE = '.kafka_cleanshutdown'
 /** Lists the name and the SHA-256 digest of each file that a secured broker has generated. */
 export const DIGESTS_FILE = '.samsa-generated'
+/** A private copy of the running broker's record, for the commands of its owner. */
+export const BROKER_RECORD_FILE = '.samsa-broker'
+/** Names the project file that manages the data. */
+export const PROJECT_MARKER_FILE = '.samsa-project'
+/** Records the effects of startup seeds. */
+export const SEED_RECORD_FILE = 'samsa-seeded-subjects'
 
 /** The directory of a deleted log, until its files are deleted. */
 const DELETE_DIRECTORY_SUFFIX = '-delete'

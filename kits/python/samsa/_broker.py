@@ -84,6 +84,7 @@ class Samsa(SeedOperations, RecordOperations, FaultOperations):
         if as_version is not None:
             arguments += ["--as-version", as_version]
         self._users = dict(users or {})
+        self._logins: dict[Optional[str], dict[str, str]] = {}
         for user, password in self._users.items():
             arguments += ["--user", f"{user}:{password}"]
         for key_id, secret in (iam_users or {}).items():
@@ -110,7 +111,7 @@ class Samsa(SeedOperations, RecordOperations, FaultOperations):
             #: Path of the CA certificate that clients must trust; None without TLS.
             self.ca_file: Optional[str] = ready["caFile"]
             for login in ready["logins"]:
-                self._add_login(Path(login["kcat"]))
+                self._add_login(login["user"], Path(login["kcat"]))
             if seed is not None:
                 for each in seed if isinstance(seed, Sequence) and not isinstance(seed, str) else [seed]:
                     self.seed(each)
@@ -118,9 +119,10 @@ class Samsa(SeedOperations, RecordOperations, FaultOperations):
             self.close()
             raise
 
-    def _add_login(self, path: Path) -> None:
+    def _add_login(self, user: Optional[str], path: Path) -> None:
         """Reads one user's librdkafka settings."""
         settings = dict(line.split("=", 1) for line in path.read_text("utf-8").split("\n") if "=" in line)
+        self._logins[user] = settings
         if "sasl.username" in settings and "sasl.password" in settings:
             self._users.setdefault(settings["sasl.username"], settings["sasl.password"])
 
@@ -173,18 +175,14 @@ class Samsa(SeedOperations, RecordOperations, FaultOperations):
         }
 
     def _security(self, user: Optional[str]) -> dict[str, str]:
-        config: dict[str, str] = {}
-        transport = "plaintext"
-        if self.ca_file is not None:
-            transport = "ssl"
-            config = {"security.protocol": transport, "ssl.ca.location": self.ca_file}
-        if self._users:
-            name = next(iter(self._users)) if user is None else user
-            config["security.protocol"] = f"sasl_{transport}"
-            config["sasl.mechanism"] = "PLAIN"
-            config["sasl.username"] = name
-            config["sasl.password"] = self._users[name]
-        return config
+        if not self._logins:
+            return {}
+        first = next(iter(self._logins.values()))
+        if not self._users:
+            return self._logins.get(user, first)
+        name = next(iter(self._users)) if user is None else user
+        # The file omits a name or password that its format cannot express.
+        return {**self._logins.get(name, first), "sasl.username": name, "sasl.password": self._users[name]}
 
     def reset(self, keep_topics: bool = False) -> None:
         """Restores the seed and the virtual clock, and stops all faults. Clients stay connected.

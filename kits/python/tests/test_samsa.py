@@ -125,6 +125,24 @@ def test_client_config_includes_tls_and_sasl():
             assert trust.wrap_socket(connection, server_hostname=host).version() == "TLSv1.3"
 
 
+def test_client_config_has_the_certificate_and_the_mechanism_of_a_project_file(tmp_path):
+    project = tmp_path / "samsa.config.yaml"
+    project.write_text(
+        "{ tls: { clientCertificates: required }, users: { ada: a, bob: b },"
+        " config: { sasl.enabled.mechanisms: SCRAM-SHA-512 } }"
+    )
+    with Samsa(project=project) as broker:
+        config = broker.client_config("bob")
+        assert (config["sasl.mechanism"], config["sasl.username"]) == ("SCRAM-SHA-512", "bob")
+        trust = ssl.create_default_context(cafile=config["ssl.ca.location"])
+        trust.load_cert_chain(config["ssl.certificate.location"], config["ssl.key.location"])
+        host, port = config["bootstrap.servers"].split(":")
+        with trust.wrap_socket(socket.create_connection((host, int(port))), server_hostname=host) as connection:
+            # ApiVersions v0 with the correlation id 7.
+            connection.sendall(struct.pack(">ihhih", 10, 18, 0, 7, -1))
+            assert connection.recv(8)[4:] == struct.pack(">i", 7)
+
+
 def test_client_config_authenticates_an_iam_user():
     with Samsa(tls=True, iam_users={"AKIATEST": "secret"}) as secured:
         config = secured.client_config()

@@ -14,7 +14,7 @@ import { ALIAS_FILE, bootstrapAddresses } from '../discovery/bootstrap.js'
 import { resolveControlToken } from '../discovery/control-token.js'
 import { DEFAULT_ADDRESS } from '../discovery/default-address.js'
 import { findOldLoginFile } from '../discovery/old-records.js'
-import { findEnclosingProject } from '../discovery/project-discovery.js'
+import { findProject } from '../discovery/project-discovery.js'
 import { chooseTarget, type Target } from '../discovery/target.js'
 import type { Environment } from '../parsing/environment.js'
 import { UsageError } from '../parsing/usage.js'
@@ -153,7 +153,7 @@ export class LazyConnections implements Connections {
  * @param isGiven whether an option has specified it, which need not be `--bootstrap`
  */
 export function unreachableHint(bootstrap: string, isGiven: boolean): string | undefined {
-  if (!isGiven && findEnclosingProject() !== undefined) {
+  if (!isGiven && findProject() !== undefined) {
     return "start this project's broker with samsa up, or specify one with --bootstrap HOST:PORT"
   }
   if (bootstrap === DEFAULT_ADDRESS) {

@@ -1,5 +1,6 @@
 import type { SubjectsOverview } from '../../console/schemas/overview.js'
-import { API_HEADER } from '../../harness/control/endpoint.js'
+import { API_HEADER, COMMAND_USER_AGENT } from '../../harness/control/endpoint.js'
+import { findEnclosingProject } from '../discovery/project-discovery.js'
 import type { Environment } from '../parsing/environment.js'
 import { UsageError } from '../parsing/usage.js'
 
@@ -68,6 +69,7 @@ export class ControlClient {
       method,
       headers: {
         'content-type': mediaType,
+        'user-agent': COMMAND_USER_AGENT,
         ...(this.token === undefined ? {} : { authorization: `Bearer ${this.token}` }),
       },
       ...(body === undefined ? {} : { body: body instanceof Buffer ? body : JSON.stringify(body) }),
@@ -118,8 +120,11 @@ export const hasControlUrl = (text: string | undefined, environment: Environment
 export function controlUrl(text: string | undefined, environment: Environment): string {
   const given = text ?? environment[CONTROL_VARIABLE] ?? ''
   if (given === '') {
+    const advice = findEnclosingProject()
+      ? 'add "controlPort: 0" to the project file and run samsa up, or'
+      : 'start the broker with --control-port, then'
     throw new UsageError(
-      `no control API specified: start the broker with --control-port, then pass --control URL|PORT or set ${CONTROL_VARIABLE}`,
+      `no control API specified: ${advice} pass --control URL|PORT or set ${CONTROL_VARIABLE}`,
     )
   }
   const full = fullUrl(given)

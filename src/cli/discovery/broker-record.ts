@@ -1,12 +1,17 @@
-import { dirname } from 'node:path'
+import { dirname, resolve } from 'node:path'
 import { type Disk, DiskError } from '../../env/disk/disk.js'
-import { writePrivateFile } from '../../env/disk/host-files.js'
+import { isLocked } from '../../env/disk/disk-lock.js'
+import { isPrivateFile, writePrivateFile } from '../../env/disk/host-files.js'
 import { NodeDisk } from '../../env/disk/node-disk.js'
 import { parseAddress } from '../../env/net/address-text.js'
 import { isAlive, terminate } from '../../env/process/processes.js'
+import { processStartTime } from '../../env/process/start-time.js'
 import { pause, systemClock } from '../../env/time/clock.js'
+import type { ProfileName } from '../../harness/options/profiles.js'
 import type { SeedDifference } from '../../harness/seed/seed-comparison.js'
+import { BROKER_RECORD_FILE } from '../../storage/file-names.js'
 import type { Environment } from '../parsing/environment.js'
+import { findLockedDirectory } from './data-directory.js'
 import { type BrokerProject, projectFileIn } from './project-discovery.js'
 import type { LoginFiles } from './started.js'
 import { listStateDirectories, loginDirectoryName } from './state-directory.js'
@@ -20,10 +25,20 @@ const LOG_FILE = 'log'
 const STOP_TIMEOUT_MS = 60_000
 const STOP_POLL_MS = 20
 
+/** The ports that other machines can reach. */
+export interface Exposure {
+  readonly ports: readonly number[]
+  /** Whether a Kafka listener among them accepts anonymous clients. */
+  readonly isAnonymous: boolean
+}
+
 /** The state that a local broker publishes once it is ready. */
 export interface BrokerState {
   readonly isBackground: boolean
   readonly pid: number
+  /** The release of samsa. Releases up to 0.7.0 record neither this nor the profile. */
+  readonly version?: string | undefined
+  readonly profile?: ProfileName | undefined
   /** Comma-separated `host:port` addresses for clients. */
   readonly addresses: string
   /** The address for commands, if the first listener is not the one for this machine. */
@@ -34,6 +49,8 @@ export interface BrokerState {
   readonly host?: string | undefined
   /** The port of the listener for containers. */
   readonly dockerPort?: number | undefined
+  /** The listeners on all interfaces. */
+  readonly exposure?: Exposure | undefined
   /** Data directories; null for an in-memory broker. */
   readonly directories: readonly string[] | null
   /** The directory in which it was started. Releases up to 0.5 do not record it. */
@@ -60,21 +77,56 @@ export interface BrokerState {
 
 export const logFileIn = (directory: string): string => `${directory}/${LOG_FILE}`
 
+export const stateFileIn = (directory: string, { isBackground }: BrokerState): string =>
+  `${directory}/${isBackground ? BACKGROUND_FILE : FOREGROUND_FILE}`
+
+/** The copy of a record in the broker's data directory. */
+interface RecordCopy {
+  readonly state: BrokerState
+  readonly stateDirectory: string
+  readonly processStartTime: string | undefined
+}
+
 export function publishState(directory: string, state: BrokerState): void {
-  const name = state.isBackground ? BACKGROUND_FILE : FOREGROUND_FILE
-  writePrivateFile(`${directory}/${name}`, JSON.stringify(state))
+  writePrivateFile(stateFileIn(directory, state), JSON.stringify(state))
+}
+
+/** Lets commands find this process through its data, if they have another state directory or none. */
+export function publishCopy(data: string, stateDirectory: string, state: BrokerState): void {
+  const copy: RecordCopy = { state, stateDirectory, processStartTime: processStartTime(state.pid) }
+  writePrivateFile(`${data}/${BROKER_RECORD_FILE}`, JSON.stringify(copy))
 }
 
 /**
  * The state directory of a local broker, which also holds the log of a background broker. The broker locks the
- * directory while it runs, so a reused process ID or port is never mistaken for it.
+ * directory while it runs, so a reused process ID or port is never mistaken for it. The data directory of a
+ * project has a copy of the record.
  */
 export class BrokerRecord {
   private constructor(
     private readonly disk: Disk,
     readonly directory: string,
     readonly state: BrokerState,
+    /** Set if the record was read from a data directory. */
+    private readonly source?: { readonly data: string; readonly copy: RecordCopy },
   ) {}
+
+  /** Returns the record in a data directory, which a crashed broker leaves behind. */
+  static inDataDirectory(data: string): BrokerRecord | undefined {
+    const path = `${data}/${BROKER_RECORD_FILE}`
+    // Another user or a checkout could supply the file, to redirect this user's commands.
+    if (!isPrivateFile(path)) return undefined
+    const disk = new NodeDisk()
+    try {
+      const copy: RecordCopy = JSON.parse(disk.readFile(path)?.toString('utf8') ?? '')
+      // A copied data directory has the record of the original's broker.
+      if (!copy?.state || !dataDirectoriesOf(copy.state).includes(resolve(data))) return undefined
+      return new BrokerRecord(disk, copy.stateDirectory, copy.state, { data, copy })
+    } catch (error) {
+      if (error instanceof DiskError || error instanceof SyntaxError) return undefined
+      throw error
+    }
+  }
 
   /** Returns undefined until the broker is ready. */
   static read(directory: string, disk: Disk = new NodeDisk()): BrokerRecord | undefined {
@@ -104,18 +156,6 @@ export class BrokerRecord {
       .sort((a, b) => a.state.startedMs - b.state.startedMs)
   }
 
-  /** Lists the running brokers that match, newest first. */
-  static async running(
-    environment: Environment,
-    matches: (record: BrokerRecord) => boolean,
-  ): Promise<readonly BrokerRecord[]> {
-    const found: BrokerRecord[] = []
-    for (const record of BrokerRecord.all(environment).filter(matches)) {
-      if (await record.isRunning()) found.unshift(record)
-    }
-    return found
-  }
-
   get logFile(): string {
     return logFileIn(this.directory)
   }
@@ -133,8 +173,12 @@ export class BrokerRecord {
     return [...this.clientPorts, dockerPort, ...httpPorts].includes(port)
   }
 
-  isRunning(): Promise<boolean> {
-    return isLocked(this.directory, this.disk)
+  async isRunning(): Promise<boolean> {
+    if (this.source === undefined) return isLocked(this.directory)
+    const { pid } = this.state
+    // The lock alone could be that of a later broker, or of one in a container.
+    if (!isAlive(pid) || processStartTime(pid) !== this.source.copy.processStartTime) return false
+    return (await findLockedDirectory(this.source.data)) !== undefined
   }
 
   /**
@@ -146,7 +190,10 @@ export class BrokerRecord {
     const wasRunning = await this.isRunning()
     if (wasRunning) {
       if (stopFile === undefined) terminate(pid)
-      else this.disk.writeFile(stopFile, Buffer.alloc(0))
+      else {
+        this.disk.makeDirectory(dirname(stopFile))
+        this.disk.writeFile(stopFile, Buffer.alloc(0))
+      }
       const deadlineMs = systemClock.monotonicMs() + STOP_TIMEOUT_MS
       while ((await this.isRunning()) || isAlive(pid)) {
         if (systemClock.monotonicMs() > deadlineMs)
@@ -160,10 +207,17 @@ export class BrokerRecord {
 
   /** Removes the record of a broker that has exited, with its secrets. */
   async remove(): Promise<void> {
+    for (const data of this.source ? [this.source.data] : dataDirectoriesOf(this.state)) {
+      if (BrokerRecord.inDataDirectory(data)?.directory === this.directory)
+        this.disk.remove(`${data}/${BROKER_RECORD_FILE}`)
+    }
+    // A copy can name a path that has another meaning here, as in a container.
+    const isOwn = BrokerRecord.read(this.directory)?.state.startedMs === this.state.startedMs
+    if (this.source !== undefined && !isOwn) return
     this.disk.remove(this.directory)
     for (const port of this.clientPorts) {
       const logins = `${dirname(this.directory)}/${loginDirectoryName(port)}`
-      if (!(await isLocked(logins, this.disk))) this.disk.remove(logins)
+      if (!(await isLocked(logins))) this.disk.remove(logins)
     }
   }
 }
@@ -171,19 +225,13 @@ export class BrokerRecord {
 const portsOf = ({ addresses }: BrokerState): number[] =>
   addresses.split(',').map((text) => parseAddress(text).port)
 
-/** Tests whether a broker holds the lock of a directory. */
-export async function isLocked(directory: string, disk: Disk): Promise<boolean> {
-  try {
-    const lock = await disk.lock(directory)
-    lock.release()
-    return false
-  } catch (error) {
-    if (error instanceof DiskError && error.code === 'ELOCKED') return true
-    // An exiting broker may have just removed the directory.
-    if (disk.stat(directory) === undefined) return false
-    throw error
-  }
-}
+/** Returns the addresses that clients on this machine use. */
+export const localAddressOf = ({ localAddress, addresses }: BrokerState): string =>
+  localAddress ?? addresses
+
+/** Returns absolute paths; none for an in-memory broker. */
+export const dataDirectoriesOf = (state: BrokerState): readonly string[] =>
+  (state.directories ?? []).map((path) => resolve(state.workingDirectory ?? '', path))
 
 /** Releases up to 0.6 record the console and the host in sibling directories, and record no project. */
 function completeOldState(state: BrokerState, record: string, disk: Disk): BrokerState {

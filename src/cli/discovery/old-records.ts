@@ -1,10 +1,10 @@
 // Reads the records of a foreground broker of release 0.6 or earlier, which has no BrokerRecord.
 
 import { basename } from 'node:path'
+import { isLocked } from '../../env/disk/disk-lock.js'
 import { NodeDisk } from '../../env/disk/node-disk.js'
 import type { NetworkAddress } from '../../env/net/network.js'
 import type { Environment } from '../parsing/environment.js'
-import { isLocked } from './broker-record.js'
 import { LOOPBACK_HOSTS } from './local-brokers.js'
 import { listStateDirectories, loginDirectoryName } from './state-directory.js'
 
@@ -20,7 +20,7 @@ export async function findOldLoginFile(
 ): Promise<string | undefined> {
   for (const directory of directoriesNamed(loginDirectoryName(port), environment)) {
     if (!LOOPBACK_HOSTS.includes(host) && host !== read(`${directory}/host`)) continue
-    if (await isLocked(directory, new NodeDisk())) return read(`${directory}/login`)
+    if (await isLocked(directory)) return read(`${directory}/login`)
   }
   return undefined
 }

@@ -1,12 +1,18 @@
 // Describes how a project's broker differs from the project's files.
 
 import { relative } from 'node:path'
+import { absolutePath } from '../../env/disk/absolute-path.js'
+import { namedPathType } from '../../env/disk/host-files.js'
+import { overridePathOf } from '../../harness/project/override-path.js'
 import { contentDigest } from '../../harness/seed/digests.js'
 import type { SeedDifference } from '../../harness/seed/seed-comparison.js'
 import { diskStorage } from '../../harness/seed/seed-storage.js'
-import { listed } from '../../util/format.js'
-import type { BrokerState } from './broker-record.js'
+import { listed, plural } from '../../util/format.js'
+import type { BrokerState, Exposure } from './broker-record.js'
 import { type BrokerProject, projectFileIn } from './project-discovery.js'
+
+/** Defined by the build. */
+declare const SAMSA_VERSION: string
 
 const MAX_LISTED = 5
 
@@ -14,6 +20,9 @@ const MAX_LISTED = 5
 export function changedFiles({ directory, file, digests }: BrokerProject): readonly string[] {
   const changed = Object.keys(digests).filter((path) => currentDigest(path) !== digests[path])
   const added = file === undefined ? projectFileIn(directory) : undefined
+  const override = file && overridePathOf(absolutePath(file))
+  if (override && !(override in digests) && namedPathType(override) !== undefined)
+    changed.push(override)
   return (added === undefined ? changed : [added]).map((path) => relative(directory, path))
 }
 
@@ -67,10 +76,47 @@ function reloadAdvice({ isBackground, directories, project }: BrokerState): stri
 export function describeEdits(state: BrokerState): string | undefined {
   const changed = state.project === undefined ? [] : changedFiles(state.project)
   if (changed.length === 0) return undefined
-  const advice = restartObstacle(state) === undefined ? 'run: samsa up' : 'restart the broker'
-  return `${listed(changed)} changed after the broker started. To apply the changes, ${advice}`
+  const { directory, file } = state.project!
+  if (file !== undefined && changed.includes(relative(directory, file)) && !namedPathType(file))
+    return `${relative(directory, file)} is missing, and the broker keeps the settings that it had`
+  return `${listed(changed)} changed after the broker started. To apply the changes, ${restartAdvice(state)}`
 }
 
-/** Returns the messages about edited files and differing data. */
+const restartAdvice = (state: BrokerState): string =>
+  state.project && restartObstacle(state) === undefined ? 'run: samsa up' : 'restart the broker'
+
+/** Returns a phrase about a broker's release, or undefined if it is the release of this command. */
+export function otherReleaseOf({ version }: BrokerState): string | undefined {
+  if (version === SAMSA_VERSION) return undefined
+  return version === undefined
+    ? 'an earlier release of samsa'
+    : `release ${version} of samsa instead of ${SAMSA_VERSION}`
+}
+
+function describeRelease(state: BrokerState): string | undefined {
+  const release = otherReleaseOf(state)
+  return release && `The broker runs ${release}. To use this release, ${restartAdvice(state)}`
+}
+
+/** Returns a sentence about the listeners on all interfaces, or undefined if there are none. */
+export function describeExposure(exposure: Exposure | undefined): string | undefined {
+  if (exposure === undefined) return undefined
+  const { ports, isAnonymous } = exposure
+  const subject = `${plural(ports.length, 'Port')} ${listed(ports.map(String))} ${plural(ports.length, 'listens', 'listen')}`
+  const reach = isAnonymous
+    ? 'can read, write and delete all data without authentication'
+    : 'can connect'
+  return `${subject} on all interfaces, so other machines on your network ${reach}`
+}
+
+/** Releases up to 0.7.0 record only the port for containers. */
+export function exposureOf({ exposure, dockerPort, logins }: BrokerState): Exposure | undefined {
+  if (exposure !== undefined || !dockerPort) return exposure
+  return { ports: [dockerPort], isAnonymous: !logins?.[0]?.user }
+}
+
+/** Returns the messages about edited files, another release and differing data. */
 export const describeChanges = (state: BrokerState): readonly string[] =>
-  [describeEdits(state), describeDifferences(state)].filter((text) => text !== undefined)
+  [describeEdits(state), describeRelease(state), describeDifferences(state)].filter(
+    (text) => text !== undefined,
+  )

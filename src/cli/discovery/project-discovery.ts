@@ -1,10 +1,21 @@
-import { dirname, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { currentDirectory } from '../../env/disk/absolute-path.js'
-import { isOwnPath, namedPathType } from '../../env/disk/host-files.js'
+import { isOwnPath, namedPathType, userIdOf } from '../../env/disk/host-files.js'
+import { NodeDisk } from '../../env/disk/node-disk.js'
+import { overridePathOf } from '../../harness/project/override-path.js'
+import type { ProjectOptions } from '../../harness/project/project.js'
+import { DEFAULT_DATA_DIRS, listMarkedDirectories, readMarker } from './data-directory.js'
 import { DEFAULT_PORT } from './default-address.js'
 
 export const PROJECT_FILE = 'samsa.config.yaml'
 const FILE_NAMES = [PROJECT_FILE, 'samsa.config.yml']
+
+/** The project that a command runs in. */
+export interface LocalProject {
+  readonly directory: string
+  /** An absolute path. Undefined if it has none, at least on this branch. */
+  readonly file: string | undefined
+}
 
 /** The project that a broker was started for. */
 export interface BrokerProject {
@@ -16,43 +27,126 @@ export interface BrokerProject {
   readonly digests: Readonly<Record<string, string>>
   /** Whether the broker can have flags that `samsa up` would not pass. */
   readonly hasFlags: boolean
+  /** The options that the files had, with which `samsa up` can start the broker again. They include passwords. */
+  readonly options?: ProjectOptions | undefined
+  /** Whether the broker was started from those options, without its seeds, after a failed restart. */
+  readonly isRestored?: boolean
 }
 
 /** Returns the path of a directory's project file, if it has one. */
 export const projectFileIn = (directory: string): string | undefined =>
   FILE_NAMES.map((name) => join(directory, name)).find((path) => namedPathType(path) !== undefined)
 
-/** Returns the directory of the enclosing project, or else the working directory. */
-export function projectDirectory(): string {
-  const file = findEnclosingProject()
-  return file === undefined ? process.cwd() : dirname(file)
-}
+/** Tests whether commands find a file without `--project`. */
+export const hasStandardName = (file: string): boolean => FILE_NAMES.includes(basename(file))
 
 /** Returns the name of the working directory's project file, if it has one. */
 export const findProjectFile = (): string | undefined => projectFileIn('')
 
-/**
- * Returns the absolute path of the nearest project file, in a directory or a parent. The search
- * ends at the repository's root. In parents, such as `/tmp`, it ignores the files of other users.
- */
+/** Returns the absolute path of the nearest project file, in a directory or a parent. */
 export function findEnclosingProject(
   start: string | undefined = currentDirectory(),
 ): string | undefined {
-  if (start === undefined) return undefined
-  const own = projectFileIn(start)
-  if (own !== undefined) return own
-  let directory = start
-  while (!isSearchRoot(directory)) {
-    const parent: string = dirname(directory)
-    const found = FILE_NAMES.map((name) => join(parent, name)).find(isOwnPath)
-    if (found !== undefined) return found
-    directory = parent
+  for (const directory of searchPath(start)) {
+    const file = acceptedFileIn(directory, start)
+    if (file !== undefined) return file
   }
   return undefined
 }
 
-const isSearchRoot = (directory: string): boolean =>
-  dirname(directory) === directory || namedPathType(join(directory, '.git')) !== undefined
+/** Returns the nearest directory that has a project file, or the data of `samsa up`. */
+export function findProject(
+  start: string | undefined = currentDirectory(),
+): LocalProject | undefined {
+  for (const directory of searchPath(start)) {
+    const file = acceptedFileIn(directory, start)
+    if (file !== undefined || findProjectData(directory) !== undefined) return { directory, file }
+  }
+  return undefined
+}
+
+/** Like {@link findProject}, but the working directory counts as a project if there is none. */
+export const currentProject = (): LocalProject =>
+  findProject() ?? { directory: process.cwd(), file: undefined }
+
+/** Returns a data directory that this directory's project has used, with or without its file. */
+export function findProjectData(directory: string): string | undefined {
+  const isOfProject = (path: string): boolean => {
+    const file = isOwnPath(path) ? readMarker(path)?.file : undefined
+    return file === null || FILE_NAMES.includes(file ?? '')
+  }
+  const found = DEFAULT_DATA_DIRS.map((name) => join(directory, name)).find(isOfProject)
+  // A missing file may have had the key `directory`. Other parents can be too large to list.
+  if (found !== undefined || !isRepositoryRoot(directory)) return found
+  return listMarkedDirectories(directory).find(isOfProject)
+}
+
+/** Returns a sentence about each project file that a command in the working directory ignores. */
+export function describeIgnoredFiles(): readonly string[] {
+  const start = currentDirectory()
+  const sentences: string[] = []
+  for (const directory of searchPath(start)) {
+    const used = acceptedFileIn(directory, start)
+    for (const path of FILE_NAMES.map((name) => join(directory, name))) {
+      const override = overridePathOf(path)!
+      if (path === used) continue
+      if (namedPathType(path) !== undefined) {
+        sentences.push(`ignored ${path}, because ${whyIgnored(path, used)}`)
+      } else if (namedPathType(override) !== undefined) {
+        sentences.push(`ignored ${override}, because there is no ${basename(path)} beside it`)
+      }
+    }
+    if (used !== undefined) break
+  }
+  return sentences
+}
+
+function whyIgnored(path: string, used: string | undefined): string {
+  if (used !== undefined) return `${basename(used)} takes precedence`
+  return `it is in a parent directory and belongs to another user (${userIdOf(path)}). To use it, run samsa in ${dirname(path)}`
+}
+
+/** Yields a directory and its parents, up to the repository's root. */
+function* searchPath(start: string | undefined): Generator<string> {
+  if (start === undefined) return
+  for (let directory = start; ; directory = dirname(directory)) {
+    yield directory
+    if (dirname(directory) === directory || isRepositoryRoot(directory)) return
+  }
+}
+
+/** In parents, such as `/tmp`, it ignores the files of other users. */
+function acceptedFileIn(directory: string, start: string | undefined): string | undefined {
+  if (directory === start) return projectFileIn(directory)
+  return FILE_NAMES.map((name) => join(directory, name)).find(isOwnPath)
+}
+
+const isRepositoryRoot = (directory: string): boolean =>
+  namedPathType(join(directory, '.git')) !== undefined
+
+/** Lists the directories in which a project's broker can have its data. */
+export async function possibleDataDirectories({
+  directory,
+  file,
+}: LocalProject): Promise<readonly string[]> {
+  const other = file === undefined ? findProjectData(directory) : await specifiedDirectory(file)
+  const defaults = DEFAULT_DATA_DIRS.map((name) => join(directory, name))
+  return [...new Set(other === undefined ? defaults : [other, ...defaults])]
+}
+
+/** Returns the value of the key `directory`, or undefined if the file is invalid. */
+async function specifiedDirectory(file: string): Promise<string | undefined> {
+  const disk = new NodeDisk()
+  // Most files lack the key, and the loader takes longer than the rest of a command.
+  const mayHaveKey = (path: string) => disk.readFile(path)?.includes('directory')
+  try {
+    if (![file, overridePathOf(file)!].some(mayHaveKey)) return undefined
+    const { readProject } = await import('../../harness/project/project-file.js')
+    return (await readProject(file)).options.directory
+  } catch {
+    return undefined
+  }
+}
 
 /**
  * Returns the port of the working directory's project, if there is one and its port is fixed.

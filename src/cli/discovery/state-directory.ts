@@ -57,6 +57,13 @@ export function createStateDirectory(disk: Disk, name: string, environment: Envi
   )
 }
 
+/** Creates a state directory again, after it was deleted. @throws Error if another user controls its parent */
+export function restoreStateDirectory(disk: Disk, directory: string): void {
+  disk.makeDirectory(dirname(dirname(directory)))
+  createPrivateDirectory(dirname(directory))
+  create(disk, directory)
+}
+
 /** Also restricts the parent, to protect the console tokens in logs that earlier releases left readable. */
 function create(disk: Disk, directory: string): string {
   disk.makeDirectory(directory)

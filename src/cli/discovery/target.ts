@@ -1,11 +1,12 @@
-import { dirname } from 'node:path'
 import { currentDirectory } from '../../env/disk/absolute-path.js'
 import type { Environment } from '../parsing/environment.js'
 import { bootstrapAddresses, readAliases } from './bootstrap.js'
-import { BrokerRecord } from './broker-record.js'
+import { type BrokerRecord, localAddressOf } from './broker-record.js'
 import { DEFAULT_ADDRESS, DEFAULT_HOST, DEFAULT_PORT } from './default-address.js'
-import { findBrokerAt, findProjectBroker, listensOn } from './local-brokers.js'
-import { findEnclosingProject, projectPort } from './project-discovery.js'
+import { findBrokerAt, findProjectBroker, listensOn, runningBrokers } from './local-brokers.js'
+import { otherOwnerOf } from './ownership.js'
+import { findProject, type LocalProject, projectPort } from './project-discovery.js'
+import { withProjectLock } from './project-lock.js'
 
 const BOOTSTRAP_VARIABLE = 'SAMSA_BOOTSTRAP'
 /** The alias that applies when no address is specified. */
@@ -15,10 +16,12 @@ const DEFAULT_ALIAS = 'default'
 export interface Target {
   /** Comma-separated addresses. */
   readonly bootstrap: string
+  /** Whether an option or a variable has specified them. */
+  readonly isExplicit: boolean
   /** This user's local broker at these addresses. */
   readonly broker: BrokerRecord | undefined
-  /** The directory of that broker's project, if a default address has led there from another project. */
-  readonly otherProject: string | undefined
+  /** Whether that broker listens on the host of the addresses, and not only on their port. */
+  readonly isReached: boolean
 }
 
 /**
@@ -33,36 +36,40 @@ export async function chooseTarget(
 ): Promise<Target> {
   const explicit = given ?? environment[BOOTSTRAP_VARIABLE]
   const aliases = readAliases(environment)
-  const bootstrap = explicit
-    ? (aliases.get(explicit) ?? explicit)
-    : await defaultBootstrap(aliases.get(DEFAULT_ALIAS), environment)
-  const addresses = bootstrapAddresses(bootstrap)
-  const broker = await findBrokerAt(addresses, environment)
-  const isReachedByDefault =
-    !explicit && broker && addresses.some(({ host }) => listensOn(broker, host))
-  return {
-    bootstrap,
-    broker,
-    otherProject: isReachedByDefault ? otherProjectOf(broker) : undefined,
+  const targetAt = async (bootstrap: string): Promise<Target> => {
+    const addresses = bootstrapAddresses(bootstrap)
+    const broker = await findBrokerAt(addresses, environment)
+    const isReached = broker !== undefined && addresses.some(({ host }) => listensOn(broker, host))
+    return { bootstrap, isExplicit: Boolean(explicit), broker, isReached }
   }
+  if (explicit) return targetAt(aliases.get(explicit) ?? explicit)
+  const alias = aliases.get(DEFAULT_ALIAS)
+  const project = findProject()
+  if (project === undefined) return targetAt(alias ?? DEFAULT_ADDRESS)
+  return withProjectLock(project, async () =>
+    targetAt(await projectBootstrap(project, alias, environment)),
+  )
 }
 
-async function defaultBootstrap(
+async function projectBootstrap(
+  project: LocalProject,
   alias: string | undefined,
   environment: Environment,
 ): Promise<string> {
-  const file = findEnclosingProject()
-  if (file === undefined) return alias ?? DEFAULT_ADDRESS
   const here = currentDirectory()
-  const own = (await findProjectBroker(dirname(file), environment))?.state
-  if (dirname(file) === here) {
+  const own = (await findProjectBroker(project, environment))?.state
+  if (project.directory === here) {
     // The broker has the port that the file had at its start. An unfinished edit does not affect it.
-    if (own !== undefined && !own.project!.hasFlags) return own.localAddress ?? own.addresses
+    if (own?.project?.file !== undefined && !own.project.hasFlags) return localAddressOf(own)
     const port = await projectPort()
-    if (port !== undefined) return `${DEFAULT_HOST}:${port}`
+    if (port !== undefined) {
+      const atPort = await findBrokerAt([{ host: DEFAULT_HOST, port }], environment)
+      const isUsable = atPort !== undefined && otherOwnerOf(atPort.state) === undefined
+      return own === undefined || isUsable ? `${DEFAULT_HOST}:${port}` : localAddressOf(own)
+    }
   }
   if (alias !== undefined) return alias
-  const startedHere = await BrokerRecord.running(
+  const startedHere = await runningBrokers(
     environment,
     ({ state }) => state.workingDirectory === here,
   )
@@ -70,18 +77,5 @@ async function defaultBootstrap(
     return DEFAULT_ADDRESS
   // The broker of a test has no project.
   const nearest = startedHere.find(({ state }) => state.project !== undefined)?.state ?? own
-  return nearest?.localAddress ?? nearest?.addresses ?? DEFAULT_ADDRESS
-}
-
-/** Returns the directory of a broker's project file, if the working directory is in a different project. */
-export function otherProjectOf({
-  state: { project, workingDirectory },
-}: BrokerRecord): string | undefined {
-  if (project?.file === undefined || workingDirectory === currentDirectory()) return undefined
-  const file = findEnclosingProject()
-  if (file === undefined || dirname(file) === project.directory) return undefined
-  // With `--project`, a project can start its broker from a file in another directory.
-  const isStartedHere =
-    workingDirectory !== undefined && findEnclosingProject(workingDirectory) === file
-  return isStartedHere ? undefined : project.directory
+  return nearest === undefined ? DEFAULT_ADDRESS : localAddressOf(nearest)
 }

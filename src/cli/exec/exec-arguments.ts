@@ -1,12 +1,13 @@
 import { profileIn } from '../../harness/options/profiles.js'
 import { forTests, type Project } from '../../harness/project/project.js'
-import { findEnclosingProject } from '../discovery/project-discovery.js'
+import { describeIgnoredFiles, findEnclosingProject } from '../discovery/project-discovery.js'
 import type { Environment } from '../parsing/environment.js'
 import type { ParsedArguments } from '../parsing/parser.js'
 import { UsageError } from '../parsing/usage.js'
 import type { StartArguments } from '../start/options/arguments.js'
 import { containerRegistryPort } from '../start/options/container.js'
 import { resolveStartArguments } from '../start/options/resolve-arguments.js'
+import { printWarning } from '../terminal/terminal.js'
 
 const DEFAULT_PROFILE = 'fast'
 
@@ -24,6 +25,9 @@ export async function resolveExecArguments(
   environment: Environment,
 ): Promise<ExecArguments> {
   if (parsed.args[0] === '') throw new UsageError('the command must not be empty')
+  if (!parsed.has('project') && !parsed.has('no-project')) {
+    for (const sentence of describeIgnoredFiles()) printWarning(sentence)
+  }
   return {
     command: parsed.args,
     bootstrapVariables: parsed.values('bootstrap-env').map(checkVariableName),

@@ -20,21 +20,21 @@ const HINTS: Readonly<Record<string, string>> = {
   '--version': 'run samsa --version',
 }
 
-/** The help of the flags whose defaults or effects differ from those of `samsa start`. */
-const HELP: Readonly<Record<string, string>> = {
-  project:
-    'Read options and seeds from this project file, but not its ports or data (default: the nearest samsa.config.yaml)',
+/** The flags that the help lists, with the defaults that differ from those of `samsa start`. */
+const COMMON_FLAGS: Readonly<Record<string, string>> = {
   port: 'Listen for clients on this port (default: a free port)',
   brokers: 'Run a cluster of N brokers',
-  'data-dir': 'Store data here, formatting it if new (default: in memory)',
-  'schema-registry':
-    'Serve the schema registry on this port, or on 8081 without a value (default: a free port)',
-  'control-port': 'Serve the control API and the console on this port (default: a free port)',
-  'exit-with-parent': 'Terminate the command when the parent process exits',
-  'log-level': 'Set the log level of the broker (default: warn)',
+  'broker-ports': 'With --brokers, give each broker its own port',
+  seed: START_FLAGS.seed!.help,
   profile:
     "Select a settings profile (default: SAMSA_PROFILE, the project file's profile, or fast)",
+  project:
+    'Read options and seeds from this project file, but not its ports or data (default: the nearest samsa.config.yaml)',
 }
+
+const OTHER_FLAGS = Object.keys(START_FLAGS).filter(
+  (name) => !(name in COMMON_FLAGS || `--${name}` in HINTS),
+)
 
 const FLAGS: Options = {
   'bootstrap-env': {
@@ -42,11 +42,10 @@ const FLAGS: Options = {
     multiple: true,
     help: "Also set this environment variable to the broker's address",
   },
-  ...Object.fromEntries(
-    Object.entries(START_FLAGS)
-      .filter(([name]) => !(`--${name}` in HINTS))
-      .map(([name, flag]) => [name, { ...flag, help: HELP[name] ?? flag.help }]),
-  ),
+  ...Object.fromEntries([
+    ...Object.entries(COMMON_FLAGS).map(([name, help]) => [name, { ...START_FLAGS[name], help }]),
+    ...OTHER_FLAGS.map((name) => [name, { ...START_FLAGS[name], isUnlisted: true }]),
+  ]),
 }
 
 export const EXEC: CommandDefinition = {
@@ -59,6 +58,10 @@ export const EXEC: CommandDefinition = {
       help: "Start a test broker, run a command with the broker's address in its environment, and stop the broker. Exits with the command's exit code.",
       options: FLAGS,
       hints: HINTS,
+      notes: [
+        "Most other options of 'samsa start --help' also apply, such as --set, --tls and --user. By default,",
+        'the data is in memory, and the control API and a schema registry have free ports.',
+      ],
       examples: [
         [
           'samsa exec -- cargo test',

@@ -3,9 +3,11 @@ import { runInForeground, SpawnError } from '../../env/process/foreground-comman
 import { parentEnded } from '../../env/process/processes.js'
 import type { ExitStatus } from '../../env/process/signals.js'
 import { systemClock } from '../../env/time/clock.js'
+import { describeExposure } from '../discovery/project-changes.js'
 import type { StartResult } from '../discovery/started.js'
 import type { ParsedArguments } from '../parsing/parser.js'
 import { UsageError } from '../parsing/usage.js'
+import { findExposure } from '../start/exposure.js'
 import { OwnRecord } from '../start/own-record.js'
 import { completeArguments, startAndPublish } from '../start/start.js'
 import { createLogger } from '../terminal/log.js'
@@ -19,6 +21,7 @@ import {
 import { watchClients } from './client-watch.js'
 import { commandEnvironment } from './command-environment.js'
 import { type ExecArguments, resolveExecArguments } from './exec-arguments.js'
+import { describeOtherBroker, findOtherBrokers, fixedAddressAdvice } from './other-broker.js'
 
 /**
  * Runs a command beside a broker, and returns its exit status. The broker is in this process, so that it
@@ -66,6 +69,10 @@ async function runTest(
 ): Promise<ExitStatus> {
   const brokers = started.testBrokers!
   const hasClients = watchClients(brokers)
+  const others = await findOtherBrokers(process.env)
+  for (const other of others) printError(describeOtherBroker(other))
+  const exposure = args.broker.container && describeExposure(findExposure(args.broker, started))
+  if (exposure) printWarning(exposure)
   const scope = await brokers.beginTest({ reset: 'none' })
   // The URL contains a token, which does not belong in the log of a CI job.
   if (isStderrTerminal() && started.consoleUrl !== undefined) {
@@ -90,9 +97,10 @@ async function runTest(
       'KAFKA_CREATE_TOPICS was ignored: pass --container, or create the topics with --seed',
     )
   }
-  if (!wasUsed && hasFinished) {
+  // The commands of samsa use the control API.
+  if (!wasUsed && !brokers.hasServedCommand && hasFinished) {
     printWarning(
-      `no Kafka client connected to ${brokers.bootstrapServers}. The command got this address in KAFKA_BOOTSTRAP_SERVERS. If it reads another variable, pass --bootstrap-env NAME; if its address is fixed, pass --port N. Its results may also be cached, as those of go test are without -count=1`,
+      `no Kafka client connected to ${brokers.bootstrapServers}. The command got this address in KAFKA_BOOTSTRAP_SERVERS. If it reads another variable, pass --bootstrap-env NAME; ${fixedAddressAdvice(others)}. Its results may also be cached, as those of go test are without -count=1`,
     )
   }
   if (status === 0 && args.broker.failOnWarnings) await scope.end()

@@ -74,6 +74,8 @@ const EQUIVALENTS = lookup({
   security: 'samsa users or samsa acls',
   'profile, context, configs use-context':
     '--bootstrap, with an address or an alias from ~/.config/samsa/brokers.properties',
+  ps: 'samsa status',
+  compose: 'samsa up, samsa status and samsa down',
   'container, redpanda': 'samsa start --background, samsa status and samsa stop',
 })
 

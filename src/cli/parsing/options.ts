@@ -12,6 +12,8 @@ export interface OptionSyntax {
   readonly choices?: readonly string[]
   /** Makes a numeric value optional, and is used when it is omitted. */
   readonly preset?: number
+  /** Whether the help omits the option. */
+  readonly isUnlisted?: boolean
 }
 
 export type Options = Readonly<Record<string, OptionSyntax>>

@@ -23,6 +23,8 @@ export interface CommandSyntax extends OptionSet {
   /** Replaces the usage line's default, in which the options come last. */
   readonly usage?: string
   readonly help: string
+  /** Lines that follow the options in the help. */
+  readonly notes?: readonly string[]
   readonly examples?: readonly (readonly [line: string, description: string])[]
 }
 
@@ -157,6 +159,7 @@ function addOption(command: Command, name: string, syntax: OptionSyntax): void {
   )
   // --no-initial-controllers is a flag of its own, not the negation of --initial-controllers.
   option.negate = false
+  option.hideHelp(syntax.isUnlisted ?? false)
   if (preset) option.preset(String(preset))
   if (value !== undefined) option.argParser((next, previous: string[] = []) => [...previous, next])
   command.addOption(option)
@@ -284,6 +287,7 @@ function commandHelp(command: Command, form: CommandSyntax | undefined): readonl
     if (form !== undefined) lines.splice(1, 0, `       ${usage} [options]`)
     lines.push('', `Run '${usage} --help' for the options of a command.`)
   }
+  if (form?.notes !== undefined) lines.push('', ...form.notes)
   for (const [i, [line, description]] of (form?.examples ?? []).entries()) {
     lines.push('', ...(i === 0 ? ['Examples:'] : []), `  # ${description}`, `  ${line}`)
   }

@@ -1,7 +1,8 @@
-import { BrokerRecord } from '../discovery/broker-record.js'
-import { findProjectBroker } from '../discovery/local-brokers.js'
+import type { BrokerRecord, BrokerState } from '../discovery/broker-record.js'
+import { findProjectBroker, runningBrokers } from '../discovery/local-brokers.js'
+import { belongsTo, ownerOf } from '../discovery/ownership.js'
 import { describeEdits } from '../discovery/project-changes.js'
-import type { BrokerProject } from '../discovery/project-discovery.js'
+import { type BrokerProject, hasStandardName } from '../discovery/project-discovery.js'
 import type { Environment } from '../parsing/environment.js'
 
 /** Adds the owner to an error about a port or a directory that a project's broker uses. */
@@ -11,16 +12,31 @@ export async function withConflictingProject(
   environment: Environment,
 ): Promise<unknown> {
   if (!(error instanceof Error)) return error
-  const state = (await findOwner(error, project, environment))?.state
-  if (state?.project?.file === undefined) return error
-  if (state.project.directory === project?.directory) {
+  const record = await findOwner(error, project, environment)
+  if (record === undefined) return error
+  const { state } = record
+  const isStandard = project?.file === undefined || hasStandardName(project.file)
+  const isOwn =
+    project !== undefined &&
+    (isStandard ? belongsTo(state, project) : state.project?.file === project.file)
+  if (!isOwn) error.message += describeOtherOwner(record)
+  else if (state.project?.file !== undefined) {
     const edits = describeEdits(state) ?? 'Its files have not changed'
     error.message += `. This project's broker is already running at ${state.addresses}. ${edits}`
-  } else {
-    const stop = state.isBackground ? 'Run samsa down there' : `Stop it (process ${state.pid})`
-    error.message += ` by the project in ${state.project.directory}. ${stop}, or use another port`
   }
   return error
+}
+
+/** Continues a sentence that ends with "is in use". Returns an empty text for a broker without an owner. */
+export function describeOtherOwner({ state, clientPorts }: BrokerRecord): string {
+  const owner = ownerOf(state)
+  if (owner === undefined) return ''
+  return ` by ${owner.text}. ${stopAdvice(state, clientPorts[0]!)}, or use another port`
+}
+
+function stopAdvice({ isBackground, pid, project }: BrokerState, port: number): string {
+  if (!isBackground) return `Stop it (process ${pid})`
+  return project?.hasFlags === false ? 'Run samsa down there' : `Run samsa stop ${port}`
 }
 
 async function findOwner(
@@ -30,9 +46,12 @@ async function findOwner(
 ): Promise<BrokerRecord | undefined> {
   for (let cause: unknown = error; cause instanceof Error; cause = cause.cause) {
     const { code, port } = cause as { code?: string; port?: number }
-    if (code === 'ELOCKED') return project && findProjectBroker(project.directory, environment)
+    if (code === 'ELOCKED') {
+      const isStandard = project?.file !== undefined && hasStandardName(project.file)
+      return isStandard ? findProjectBroker(project, environment) : undefined
+    }
     if (code !== 'EADDRINUSE' || port === undefined) continue
-    return (await BrokerRecord.running(environment, (each) => each.usesPort(port)))[0]
+    return (await runningBrokers(environment, (each) => each.usesPort(port)))[0]
   }
   return undefined
 }

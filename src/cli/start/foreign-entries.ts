@@ -5,8 +5,7 @@ import {
   PARTITION_METADATA_FILE,
   parseLogDirectoryName,
 } from '../../storage/file-names.js'
-
-export const NODE_DIRECTORY: RegExp = /^(broker|controller)-(\d+)$/
+import { NODE_DIRECTORY } from '../discovery/data-directory.js'
 
 /** The names that samsa, Apache Kafka and the system create in a data directory, apart from current logs. */
 const OWN_NAMES: readonly RegExp[] = [
@@ -14,8 +13,8 @@ const OWN_NAMES: readonly RegExp[] = [
   /-\d+\.[^.]+-(delete|future|stray)$/,
   /^(meta\.properties|bootstrap\.checkpoint|[a-z-]+-offset-checkpoint)$/,
   /^samsa-(seeded-subjects|undo(\.next)?)$/,
-  /^(ca\.pem|ca-key\.pem|truststore\.p12|(join|passwords)\.properties)$/,
-  /^(client(-.+)?\.(properties|pem)|kcat(-.+)?\.conf)$/,
+  /^(ca\.pem|ca-key\.pem|truststore\.p12|(join|passwords)\.properties)(\.old-\d+)?$/,
+  /^(client(-.+)?\.(properties|pem)|kcat(-.+)?\.conf)(\.old-\d+)?$/,
   /^\.|\.(tmp|deleted)$|^lost\+found$/,
 ]
 

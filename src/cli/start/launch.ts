@@ -9,6 +9,7 @@ import {
   BACKGROUND_VARIABLE,
   BrokerRecord,
   type BrokerState,
+  localAddressOf,
   logFileIn,
 } from '../discovery/broker-record.js'
 import type { Started } from '../discovery/started.js'
@@ -26,11 +27,13 @@ const ERROR = /^samsa: (?!warning: )(.*(?:\n {2}To .*)*)/m
  * Starts a background broker and resolves when it is ready. Until then, a stop signal also ends the broker.
  *
  * @param args its command line, without `--background`
+ * @param variables added to its environment
  * @throws Error with the broker's own message if it fails to start
  */
 export async function launch(
   args: readonly string[],
   environment: Environment,
+  variables: Readonly<Record<string, string>> = {},
 ): Promise<BrokerState> {
   const disk = new NodeDisk()
   let signalExitCode: number | undefined
@@ -40,6 +43,7 @@ export async function launch(
   })
   const directory = createStateDirectory(disk, randomUuid(systemRandom), environment)
   const child = startDetached(args, logFileIn(directory), {
+    ...variables,
     [BACKGROUND_VARIABLE]: directory,
     [PARENT_VARIABLE]: `${process.pid}`,
   })
@@ -63,7 +67,7 @@ export async function launch(
 
 /** Converts a published state for the startup message. */
 export const startedOf = (state: BrokerState): Started => ({
-  addresses: state.addresses,
+  addresses: localAddressOf(state),
   directories: state.directories?.map((path) => resolve(state.workingDirectory ?? '', path)),
   controlUrl: state.controlUrl ?? undefined,
   consoleUrl: state.consoleUrl,

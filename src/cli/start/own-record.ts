@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { currentDirectory } from '../../env/disk/absolute-path.js'
 import type { DiskLock } from '../../env/disk/disk.js'
+import { namedPathType } from '../../env/disk/host-files.js'
 import { NodeDisk } from '../../env/disk/node-disk.js'
 import type { Logger } from '../../env/logger.js'
 import { addressText } from '../../env/net/address-text.js'
@@ -8,23 +9,37 @@ import { HAS_SIGNALS } from '../../env/process/processes.js'
 import { randomUuid, systemRandom } from '../../env/random.js'
 import { pause, systemClock } from '../../env/time/clock.js'
 import type { SeedDifference } from '../../harness/seed/seed-comparison.js'
+import { BROKER_RECORD_FILE } from '../../storage/file-names.js'
 import {
   BACKGROUND_VARIABLE,
   BrokerRecord,
   type BrokerState,
+  dataDirectoriesOf,
+  publishCopy,
   publishState,
+  stateFileIn,
 } from '../discovery/broker-record.js'
 import { DEFAULT_PORT } from '../discovery/default-address.js'
 import { LOOPBACK_HOSTS } from '../discovery/local-brokers.js'
 import type { StartResult } from '../discovery/started.js'
-import { createStateDirectory, listStateDirectories } from '../discovery/state-directory.js'
+import {
+  createStateDirectory,
+  listStateDirectories,
+  restoreStateDirectory,
+} from '../discovery/state-directory.js'
 import type { Environment } from '../parsing/environment.js'
 import { NODE_VARIABLE } from '../terminal/log.js'
+import { findExposure } from './exposure.js'
 import type { StartArguments } from './options/arguments.js'
+import { hasProjectData } from './project-data.js'
+
+/** Defined by the build. */
+declare const SAMSA_VERSION: string
 
 const STOP_FILE = 'stop'
 const STOP_POLL_MS = 200
 const REFRESH_MS = 2000
+const REPAIR_MS = 1000
 
 /** Writes the {@link BrokerRecord} of this process. */
 export class OwnRecord {
@@ -33,6 +48,8 @@ export class OwnRecord {
   #directory: string | undefined
   #lock: DiskLock | undefined
   #published: BrokerState | undefined
+  /** The data directory that has a copy of the record. */
+  #data: string | undefined
 
   constructor(private readonly environment: Environment) {
     const directory = environment[BACKGROUND_VARIABLE]
@@ -64,11 +81,14 @@ export class OwnRecord {
     return {
       isBackground: this.isBackground,
       pid: process.pid,
+      version: SAMSA_VERSION,
+      profile: args.profile,
       addresses,
-      localAddress: localAddressOf(started, args),
+      localAddress: selectLocalAddress(started, args),
       listenerPorts: started.listeners?.map(({ port }) => port),
       host,
       dockerPort,
+      exposure: findExposure(args, started),
       directories,
       workingDirectory: currentDirectory(),
       project,
@@ -85,16 +105,19 @@ export class OwnRecord {
   }
 
   /** Lets this user's commands find the broker. */
-  async publish(state: BrokerState, { port }: StartArguments): Promise<void> {
+  async publish(state: BrokerState, args: StartArguments): Promise<void> {
     // The parent of a multi-process cluster has the record.
     if (this.environment[NODE_VARIABLE] !== undefined) return
     // Tests start many brokers on ephemeral ports, and commands do not look those up.
-    const isAnonymous = port === 0 && state.logins === null && state.project?.file === undefined
+    const isAnonymous =
+      args.port === 0 && state.logins === null && state.project?.file === undefined
     if (isAnonymous && !this.isBackground) return
     try {
       await this.#removeCrashed(state)
-      publishState(await this.open(), state)
-      this.#published = state
+      await this.open()
+      if (hasProjectData(args)) [this.#data] = dataDirectoriesOf(state)
+      this.#write(state)
+      if (this.#data !== undefined) void this.#repair()
     } catch (error) {
       // The state directory may be unwritable, as in a container. Explicit options still reach the broker.
       if (this.isBackground) throw error
@@ -102,15 +125,15 @@ export class OwnRecord {
   }
 
   /** Keeps the published differences current, because retention and clients can add to them. */
-  async refresh(compare: () => readonly SeedDifference[], logger: Logger): Promise<void> {
+  async refresh(compare: () => Promise<readonly SeedDifference[]>, logger: Logger): Promise<void> {
     for (;;) {
       await pause(systemClock, REFRESH_MS)
       if (this.#published === undefined) return
       try {
-        const state = { ...this.#published, differences: compare() }
-        if (isDeepStrictEqual(state, this.#published)) continue
-        publishState(this.#directory!, state)
-        this.#published = state
+        const differences = await compare()
+        if (this.#published === undefined) return
+        const state = { ...this.#published, differences }
+        if (!isDeepStrictEqual(state, this.#published)) this.#write(state)
       } catch (error) {
         // The control API can stop the broker, or make its disk fail.
         logger.debug({ err: error }, 'Failed to compare the data with the seed')
@@ -127,6 +150,7 @@ export class OwnRecord {
 
   remove(): void {
     this.#published = undefined
+    this.#removeCopy()
     // Windows cannot remove the directory while the log is open, so `samsa stop` does it.
     if (this.#directory === undefined || this.#stopFile !== undefined) return
     try {
@@ -134,6 +158,48 @@ export class OwnRecord {
       this.#disk.remove(this.#directory)
     } catch {
       // Commands ignore a record that is not locked.
+    }
+  }
+
+  /** The state directory comes last, because a launcher returns as soon as that has the record. */
+  #write(state: BrokerState): void {
+    try {
+      if (this.#data !== undefined) publishCopy(this.#data, this.#directory!, state)
+    } catch {
+      // The disk is full, or the data directory was deleted. The state directory still finds the broker.
+    }
+    publishState(this.#directory!, state)
+    this.#published = state
+  }
+
+  /** Recreates a deleted state directory, so that the commands of other projects recognize this broker. */
+  async #repair(): Promise<void> {
+    const directory = this.#directory!
+    for (;;) {
+      await pause(systemClock, REPAIR_MS)
+      const state = this.#published
+      if (state === undefined) return
+      const isLost = namedPathType(stateFileIn(directory, state)) === undefined
+      // Without the copy, the user has deleted the project's data too.
+      if (!isLost || BrokerRecord.inDataDirectory(this.#data!)?.directory !== directory) continue
+      try {
+        restoreStateDirectory(this.#disk, directory)
+        this.#lock?.release()
+        this.#lock = undefined
+        await this.open()
+        if (this.#published !== undefined) publishState(directory, this.#published)
+      } catch {
+        // The next attempt may succeed. Until then, commands in the project read the copy.
+      }
+    }
+  }
+
+  #removeCopy(): void {
+    try {
+      if (this.#data && BrokerRecord.inDataDirectory(this.#data)?.directory === this.#directory)
+        this.#disk.remove(`${this.#data}/${BROKER_RECORD_FILE}`)
+    } catch {
+      // Commands ignore the copy of a process that has exited.
     }
   }
 
@@ -156,8 +222,8 @@ export class OwnRecord {
 }
 
 /** Selects a loopback listener, because settings from a Compose file often begin with the one for containers. */
-function localAddressOf(
-  { listeners = [] }: StartResult,
+export function selectLocalAddress(
+  { listeners = [] }: Pick<StartResult, 'listeners'>,
   { port = DEFAULT_PORT }: StartArguments,
 ): string | undefined {
   const local = listeners.filter(({ host }) => LOOPBACK_HOSTS.includes(host))

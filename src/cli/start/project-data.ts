@@ -1,8 +1,9 @@
 // Operations on the data directory of a project.
 
-import { isAbsolute, relative, sep } from 'node:path'
+import { basename, dirname, isAbsolute, relative, resolve, sep } from 'node:path'
 import { absolutePath } from '../../env/disk/absolute-path.js'
 import { namedPathType, realPath, writeNewFile } from '../../env/disk/host-files.js'
+import { mountPoints, writeDenial } from '../../env/disk/mounts.js'
 import { NodeDisk } from '../../env/disk/node-disk.js'
 import type { Logger } from '../../env/logger.js'
 import { systemClock } from '../../env/time/clock.js'
@@ -10,10 +11,19 @@ import { findControllerMismatch } from '../../harness/cluster/cluster-directory.
 import { METADATA_TOPIC } from '../../protocol/metadata-topic.js'
 import { META_PROPERTIES_FILE } from '../../storage/file-names.js'
 import { counted, listed } from '../../util/format.js'
-import { isLocked } from '../discovery/broker-record.js'
+import {
+  DEFAULT_CLUSTER_DIR,
+  DEFAULT_DATA_DIR,
+  DEFAULT_DATA_DIRS,
+  findLockedDirectory,
+  listMarkedDirectories,
+  NODE_DIRECTORY,
+  readMarker,
+  writeMarker,
+} from '../discovery/data-directory.js'
 import type { BrokerProject } from '../discovery/project-discovery.js'
-import { foreignEntries, NODE_DIRECTORY } from './foreign-entries.js'
-import { DEFAULT_CLUSTER_DIR, DEFAULT_DATA_DIR, type StartArguments } from './options/arguments.js'
+import { foreignEntries } from './foreign-entries.js'
+import type { StartArguments } from './options/arguments.js'
 
 /** Returns an absolute path. It does not apply to a properties file or a container. */
 export const dataDirectoryOf = ({ directory, brokers }: StartArguments): string =>
@@ -22,26 +32,67 @@ export const dataDirectoryOf = ({ directory, brokers }: StartArguments): string 
 const namesIn = (path: string): readonly string[] =>
   (new NodeDisk().list(path) ?? []).map(({ name }) => name)
 
+/** Tests whether a start stores a project's data in {@link dataDirectoryOf}. */
+export function hasProjectData(args: StartArguments): boolean {
+  const { project, memory, container, configFile, settings } = args
+  if (project === undefined || memory || container || configFile !== undefined) return false
+  return !settings.some(([name]) => name === 'log.dirs' || name === 'log.dir')
+}
+
 /**
  * Checks the data directory before a start, and hides a new one from git.
  * @throws Error with a user-facing message
  */
 export function prepareProjectData(args: StartArguments, logger: Logger): void {
-  const { project, memory, container, configFile } = args
-  if (project?.file === undefined || memory || container || configFile !== undefined) return
-  if (args.settings.some(([name]) => name === 'log.dirs' || name === 'log.dir')) return
+  const { project } = args
+  if (project?.file === undefined || !hasProjectData(args)) return
   const path = dataDirectoryOf(args)
   const isNew = namedPathType(path) === undefined
-  const isDefault = args.directory === undefined
-  const other = args.brokers === undefined ? DEFAULT_CLUSTER_DIR : DEFAULT_DATA_DIR
-  if (isNew && isDefault && namedPathType(other) !== undefined) {
-    logger.warn(
-      { seed: true },
-      `The earlier data stays in ${other}, and is not used: a single broker and a cluster have separate data directories`,
-    )
-  }
+  if (isNew) reportEarlierData(args, logger)
   if (!project.hasFlags) requireSameNodes(args)
-  if (isNew || isDefault) hideFromGit(path)
+  if (isNew || args.directory === undefined) hideFromGit(path)
+  if (namedPathType(`${path}/.gitignore`) === undefined) return
+  const hidden = Object.keys(project.digests).filter(
+    (file) => namedPathType(file) !== undefined && contains(path, file),
+  )
+  if (hidden.length === 0) return
+  logger.warn(
+    { seed: true },
+    `The data directory ${path} contains ${listed(hidden.map((file) => relative(path, file)))}, and its .gitignore hides all files from git. Move the project's files out of it`,
+  )
+}
+
+/** Names the data of the project that a new data directory replaces. */
+function reportEarlierData({ directory, project }: StartArguments, logger: Logger): void {
+  if (directory !== undefined && project!.hasFlags) return
+  const isOfThisFile = (path: string): boolean => {
+    const file = readMarker(path)?.file
+    return !file || resolve(file) === project!.file
+  }
+  const marked = listMarkedDirectories('.')
+  const existing = DEFAULT_DATA_DIRS.filter((name) => namedPathType(name) !== undefined)
+  const earlier = [...new Set([...existing, ...marked])].filter(isOfThisFile)
+  if (earlier.length === 0) return
+  const reason =
+    directory === undefined && existing.length > 0
+      ? 'a single broker and a cluster have separate data directories'
+      : 'the key directory has changed'
+  logger.warn(
+    { seed: true },
+    `The earlier data stays in ${listed(earlier)}, and is not used: ${reason}`,
+  )
+}
+
+/** Records that a project file manages the data, so that `samsa up` notices when the file is missing. */
+export function markProjectData(args: StartArguments, logger: Logger): void {
+  const file = args.project?.file
+  if (file === undefined || !hasProjectData(args)) return
+  const path = dataDirectoryOf(args)
+  try {
+    writeMarker(path, { ...readMarker(path), file: relative(dirname(path), file) })
+  } catch (error) {
+    logger.warn({ err: error }, 'Failed to record the project file in the data directory')
+  }
 }
 
 /** @throws Error if the data directory does not fit the project's numbers of brokers and controllers */
@@ -70,7 +121,7 @@ export function requireSameNodes(args: StartArguments): void {
 }
 
 /** The directory can hold keys and passwords. */
-function hideFromGit(path: string): void {
+export function hideFromGit(path: string): void {
   try {
     writeNewFile(`${path}/.gitignore`, '*\n')
   } catch {
@@ -82,6 +133,7 @@ function hideFromGit(path: string): void {
 export function requireOnlyData(path: string, { directory, digests }: BrokerProject): void {
   const names = namesIn(path).filter((name) => !name.startsWith('.'))
   if (names.length === 0) return
+  requireRenamable(path)
   const advice = 'Set the key directory to a path that holds only data'
   const own = [...Object.keys(digests), directory].find((each) => contains(path, each))
   if (own !== undefined)
@@ -95,6 +147,16 @@ export function requireOnlyData(path: string, { directory, digests }: BrokerProj
   throw new Error(
     `--fresh cannot rename ${path}, because it also contains ${listed(foreign)}. ${advice}, or move the other files out`,
   )
+}
+
+function requireRenamable(path: string): void {
+  const parent = dirname(path)
+  const advice =
+    '\nTo start without the data, run samsa down, move everything out of that directory, and run samsa up'
+  if (mountPoints().includes(`${realPath(parent)}/${basename(path)}`))
+    throw new Error(`--fresh cannot rename ${path}, because it is a mount point.${advice}`)
+  if (writeDenial(parent) !== undefined)
+    throw new Error(`--fresh cannot rename ${path}, because ${parent} is not writable.${advice}`)
 }
 
 function contains(directory: string, path: string): boolean {
@@ -111,12 +173,10 @@ export async function setAside(path: string): Promise<string | undefined> {
   const disk = new NodeDisk()
   const names = namesIn(path)
   if (names.every((name) => name.startsWith('.'))) return undefined
-  const nodes = names.filter((name) => NODE_DIRECTORY.test(name)).map((name) => `${path}/${name}`)
-  for (const each of [path, ...nodes]) {
-    if (await isLocked(each, disk))
-      throw new Error(
-        `--fresh cannot rename ${path}, because another broker uses it. Stop that broker first`,
-      )
+  if ((await findLockedDirectory(path)) !== undefined) {
+    throw new Error(
+      `--fresh cannot rename ${path}, because another broker uses it. Stop that broker first`,
+    )
   }
   const time = new Date(systemClock.now()).toISOString().slice(0, 19).replace(/[-:]/g, '')
   let target = `${path}.old-${time}`
@@ -125,4 +185,13 @@ export async function setAside(path: string): Promise<string | undefined> {
   disk.rename(path, target)
   hideFromGit(target)
   return target
+}
+
+/** Reverses {@link setAside} after a failed start. The new directory can hold only a part of the seed. */
+export async function putBack(path: string, oldData: string): Promise<void> {
+  if ((await findLockedDirectory(path)) !== undefined)
+    throw new Error(`another broker uses ${path}`)
+  const disk = new NodeDisk()
+  disk.remove(path)
+  disk.rename(oldData, path)
 }

@@ -27,8 +27,9 @@ import {
   type NodeConfiguration,
 } from '../../node/node-properties.js'
 import { resolveControlToken } from '../discovery/control-token.js'
+import { DEFAULT_CLUSTER_DIR } from '../discovery/data-directory.js'
 import { DEFAULT_PORT } from '../discovery/default-address.js'
-import { describeDifferences } from '../discovery/project-changes.js'
+import { describeDifferences, describeExposure } from '../discovery/project-changes.js'
 import type { StartResult } from '../discovery/started.js'
 import { createLogger, type LogFormat, NODE_VARIABLE } from '../terminal/log.js'
 import {
@@ -47,7 +48,7 @@ import {
 } from './image/startup-topics.js'
 import { checkVolumes } from './image/volumes.js'
 import { readyLine } from './json-result.js'
-import { DEFAULT_CLUSTER_DIR, isSecured, type StartArguments } from './options/arguments.js'
+import { isSecured, type StartArguments } from './options/arguments.js'
 import { buildConfiguration } from './options/configuration.js'
 import {
   containerLogLevel,
@@ -55,9 +56,9 @@ import {
   selectClusterId,
   startedLines,
 } from './options/container.js'
-import { OwnRecord } from './own-record.js'
+import { OwnRecord, selectLocalAddress } from './own-record.js'
 import { type NodeListeners, startPlainBroker, startPlainController } from './plain-node.js'
-import { prepareProjectData } from './project-data.js'
+import { markProjectData, prepareProjectData } from './project-data.js'
 import type { SecuredStartOptions } from './security/start-secured.js'
 import { welcome } from './welcome.js'
 
@@ -125,7 +126,11 @@ export async function startAndPublish(
   onFailure: (error?: Error) => void,
 ): Promise<StartResult> {
   const isTracked = args.project?.file !== undefined || (args.seeds.length > 0 && !args.memory)
-  const tracked = isTracked ? await Promise.all(args.seeds.map(loadTrackedSeed)) : undefined
+  // A restored broker has no seeds, which is no difference.
+  const tracked =
+    isTracked && !args.project?.isRestored
+      ? await Promise.all(args.seeds.map(loadTrackedSeed))
+      : undefined
   const loaded = { ...args, seeds: tracked ?? args.seeds }
   let started: StartResult | undefined
   try {
@@ -153,14 +158,19 @@ async function publish(
     tracked && started.running && (await SeedComparison.open(started.running, tracked))
   // Unlike a project file, the seeds on a command line need not describe all data.
   const isProject = args.project?.file !== undefined
-  const compare = () =>
-    (comparison?.differences() ?? []).filter(({ kind }) => isProject || kind !== 'leftover')
-  const state = { ...record.stateOf(args, started), differences: compare() }
+  const compare = async () =>
+    ((await comparison?.differences()) ?? []).filter(({ kind }) => isProject || kind !== 'leftover')
+  const state = { ...record.stateOf(args, started), differences: await compare() }
   const warning = describeDifferences(state)
   if (warning !== undefined) logger.warn({ seed: true }, warning)
   if (args.project && started.running) {
     for (const change of trackRetention(started.running())) logger.warn({ seed: true }, change)
   }
+  const exposure = describeExposure(state.exposure)
+  // The user of a foreground start without a file has just asked for such a listener.
+  const isUnexpected = isProject || record.isBackground || args.dockerPort !== undefined
+  if (exposure && isUnexpected && !args.container) logger.warn({ seed: true }, exposure)
+  markProjectData(args, logger)
   await record.publish(state, args)
   if (comparison !== undefined) void record.refresh(compare, logger)
 }
@@ -279,7 +289,7 @@ async function startNode(
       })
     }
     return {
-      ...describeListeners(running, node.wildcardListener && args.host),
+      ...describeListeners(running, args, node.wildcardListener && args.host),
       directories,
       servesClients,
       nodeId: properties.get('node.id'),
@@ -289,12 +299,17 @@ async function startNode(
 
 function describeListeners(
   running: NodeListeners,
+  args: StartArguments,
   wildcardHost: string | undefined,
 ): Omit<StartResult, 'directories' | 'servesClients'> {
   const endpoint = running.endpoints[0]!
   const hosts = wildcardHost === undefined ? [] : interfaceAddresses(wildcardHost)
+  const hasOwnListeners = args.config?.listeners !== undefined && !args.container
+  const local = hasOwnListeners
+    ? selectLocalAddress({ listeners: running.endpoints }, args)
+    : undefined
   return {
-    addresses: addressText(endpoint),
+    addresses: local ?? addressText(endpoint),
     listeners: running.endpoints,
     otherAddresses: hosts.map((host) => addressText({ ...endpoint, host })),
     controlUrl: running.controlUrl,

@@ -8,6 +8,8 @@ const KAFKA_LOCK_FILE = '.lock'
 const SOCKET_FILE = '.samsa.sock'
 /** Maximum length of a Unix socket path, with a margin for platforms that have a lower limit. */
 const MAX_SOCKET_PATH_BYTES = 100
+/** The size of `sun_path` on Linux. */
+const ABSTRACT_NAME_BYTES = 108
 /** Time in ms that a lock's holder has to send its process ID. */
 const HOLDER_TIMEOUT_MS = 1000
 /** `O_EXLOCK` on macOS, and libuv's `UV_FS_O_EXLOCK` (no sharing) on Windows. */
@@ -32,9 +34,9 @@ export async function lockDirectory(path: string): Promise<DirectoryLock> {
     return lockByFile(path, EXCLUSIVE_LOCK[process.platform])
   }
   rejectIfLockedByKafka(path)
-  const stat = fs.statSync(path, { bigint: true })
-  const name = await listen(`\0samsa-${stat.dev}-${stat.ino}`)
-  if (name === undefined) throw await lockedError(path, `\0samsa-${stat.dev}-${stat.ino}`)
+  const address = `\0samsa-${identityOf(path)}`
+  const name = await listen(address)
+  if (name === undefined) throw await lockedError(path, address)
   try {
     const file = await lockBySocketFile(path)
     return {
@@ -47,6 +49,80 @@ export async function lockDirectory(path: string): Promise<DirectoryLock> {
     name.close()
     throw error
   }
+}
+
+/**
+ * Tests whether a process holds the lock of a directory. On Linux it does not acquire the lock, so it disturbs
+ * neither a start nor a concurrent test.
+ */
+export async function isLocked(path: string): Promise<boolean> {
+  try {
+    if (process.platform === 'darwin' || process.platform === 'win32') {
+      lockByFile(path, EXCLUSIVE_LOCK[process.platform]).release()
+      return false
+    }
+    rejectIfLockedByKafka(path)
+    return (await isListening(`\0samsa-${identityOf(path)}`)) || (await hasLiveSocketFile(path))
+  } catch (error) {
+    if (error instanceof DiskError && error.code === 'ELOCKED') return true
+    // An exiting broker may have just removed the directory.
+    if (!fs.existsSync(path)) return false
+    throw error
+  }
+}
+
+/**
+ * Acquires a second lock of a directory, which is independent of {@link lockDirectory} and creates no file.
+ * The operating system releases it if the process dies.
+ *
+ * @returns undefined if another process holds it
+ */
+export async function tryLockWithoutFile(path: string): Promise<DiskLock | undefined> {
+  try {
+    if (process.platform === 'darwin') {
+      const { O_RDONLY, O_NONBLOCK } = fs.constants
+      const fd = fs.openSync(path, O_RDONLY | O_NONBLOCK | EXCLUSIVE_LOCK.darwin)
+      return { release: () => fs.closeSync(fd) }
+    }
+    const name = `samsa-project-${identityOf(path)}`
+    // Node 20 pads an abstract name, and later versions do not.
+    const server = await listen(
+      process.platform === 'win32'
+        ? `\\\\.\\pipe\\${name}`
+        : `\0${name}`.padEnd(ABSTRACT_NAME_BYTES, '\0'),
+    )
+    return server && { release: () => server.close() }
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'EAGAIN') return undefined
+    // A sandbox or a network file system may support no such lock.
+    return { release: () => {} }
+  }
+}
+
+function identityOf(path: string): string {
+  const { dev, ino } = fs.statSync(path, { bigint: true })
+  return `${dev}-${ino}`
+}
+
+async function hasLiveSocketFile(path: string): Promise<boolean> {
+  if (!fs.existsSync(join(path, SOCKET_FILE))) return false
+  if (!fs.existsSync('/proc/self/fd')) return isListening(join(path, SOCKET_FILE))
+  const directory = fs.openSync(path, 'r')
+  try {
+    return await isListening(`/proc/self/fd/${directory}/${SOCKET_FILE}`)
+  } finally {
+    fs.closeSync(directory)
+  }
+}
+
+function isListening(path: string): Promise<boolean> {
+  return new Promise((resolve) => {
+    const socket = net.connect(path, () => {
+      socket.destroy()
+      resolve(true)
+    })
+    socket.on('error', ({ code }: NodeJS.ErrnoException) => resolve(code === 'EAGAIN'))
+  })
 }
 
 function lockByFile(path: string, exclusive: number): DirectoryLock {

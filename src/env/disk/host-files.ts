@@ -109,3 +109,19 @@ export function isOwnPath(path: string): boolean {
 
 /** Resolves the symbolic links of an existing path. @throws NodeJS.ErrnoException */
 export const realPath = (path: string): string => fs.realpathSync(path)
+
+/** Tests whether a path is a regular file of this user that other users cannot access. */
+export function isPrivateFile(path: string): boolean {
+  try {
+    const stat = fs.lstatSync(path, { throwIfNoEntry: false })
+    if (!stat?.isFile()) return false
+    const user = process.getuid?.()
+    return user === undefined || (stat.uid === user && (stat.mode & GROUP_AND_OTHER_BITS) === 0)
+  } catch {
+    return false
+  }
+}
+
+/** Returns the user ID of a path's owner, or undefined if the path does not exist. */
+export const userIdOf = (path: string): number | undefined =>
+  fs.lstatSync(path, { throwIfNoEntry: false })?.uid

@@ -1,4 +1,4 @@
-import type { HttpHandler } from '../../env/net/http.js'
+import type { HttpHandler, HttpHead } from '../../env/net/http.js'
 import { HttpError } from '../../http/http-error.js'
 import { mountHandlers } from '../../http/mounted.js'
 import { type ApiInfo, openApi } from '../../http/open-api.js'
@@ -13,7 +13,7 @@ import { OverlappingTestsError } from '../api/test-scopes.js'
 import { SkippedRecordsError, TestWarningsError } from '../checks/errors.js'
 import { IncompleteResultError } from '../checks/incomplete-result-error.js'
 import type { ConsoleFactory, ControlContext } from './context.js'
-import { API_HEADER, API_VERSION, CONSOLE_PATH } from './endpoint.js'
+import { API_HEADER, API_VERSION, COMMAND_USER_AGENT, CONSOLE_PATH } from './endpoint.js'
 import { brokerRoutes } from './routes/broker.js'
 import { clusterRoutes } from './routes/cluster.js'
 import { contentRoutes } from './routes/contents.js'
@@ -32,10 +32,14 @@ const ABOUT: ApiInfo = {
   description: 'Inspect and control a broker or cluster under test.',
 }
 
-/** Creates the HTTP handler of the control API and, with `createConsole`, the console. */
+/**
+ * Creates the HTTP handler of the control API and, with `createConsole`, the console.
+ * @param onCommand called for each request of samsa's own commands
+ */
 export function controlHandler(
   context: ControlContext,
   createConsole?: ConsoleFactory,
+  onCommand?: () => void,
 ): HttpHandler {
   const router = new Router({
     routes: controlRoutes(),
@@ -45,7 +49,7 @@ export function controlHandler(
     logger: context.logger,
   })
   const recorded = after(() => context.record(), router)
-  return mountHandlers(
+  const all = mountHandlers(
     [
       ...(createConsole ? [[CONSOLE_PATH, createConsole(context, failureOf)] as const] : []),
       ['/journal', recorded],
@@ -54,13 +58,16 @@ export function controlHandler(
     // The console alone does not need the test interceptors.
     after(() => context.attach(), router),
   )
+  return after(({ headers }) => {
+    if (headers['user-agent'] === COMMAND_USER_AGENT) onCommand?.()
+  }, all)
 }
 
 /** Calls `prepare` for each request that `handler` admits, so a favicon request changes nothing. */
-const after = (prepare: () => void, handler: HttpHandler): HttpHandler => ({
+const after = (prepare: (head: HttpHead) => void, handler: HttpHandler): HttpHandler => ({
   admit: (head) => {
     const refusal = handler.admit(head)
-    if (refusal === undefined) prepare()
+    if (refusal === undefined) prepare(head)
     return refusal
   },
   respond: (request) => handler.respond(request),

@@ -1,6 +1,6 @@
 // The loader of samsa.config.yaml, which every entry point uses.
 import { absolutePath, currentDirectory } from '../../env/disk/absolute-path.js'
-import { isDescriptorPath, namedPathType } from '../../env/disk/host-files.js'
+import { isDescriptorPath, isOwnPath, namedPathType, userIdOf } from '../../env/disk/host-files.js'
 import { isAbsolute } from '../../env/disk/host-paths.js'
 import { type UnknownField, validationError } from '../../http/schema.js'
 import { brokerConfigs, samsaConfigs } from '../../metadata/config/broker-configs.js'
@@ -9,6 +9,7 @@ import { nearestName } from '../../metadata/config/nearest-name.js'
 import { plainValue, YamlScalar } from '../../record-io/values/exact-records.js'
 import { isObject, type Json, JsonNumber } from '../../util/json.js'
 import { textOf } from '../../util/text.js'
+import { withoutPlacement } from '../options/placement.js'
 import { contentDigest } from '../seed/digests.js'
 import type { LoadedSeed } from '../seed/loaded-seed.js'
 import { checkSeed, type Seed } from '../seed/seed.js'
@@ -16,7 +17,8 @@ import { MAX_MIB, readSeed, withFiles } from '../seed/seed-file.js'
 import { withLine } from '../seed/seed-lines.js'
 import { directoryOf, diskStorage, pathIn, type SeedStorage } from '../seed/seed-storage.js'
 import { parseYaml } from '../seed/seed-yaml.js'
-import type { Project, ProjectOptions } from './project.js'
+import { overridePathOf } from './override-path.js'
+import { mergeOptions, type Project, type ProjectOptions } from './project.js'
 import { checkProjectOptions, checkProjectSeed } from './project-checks.js'
 import { PROJECT_SCHEMA } from './project-schema.js'
 
@@ -26,8 +28,8 @@ const SEED_SECTION = /^(topics|groups|shareGroups|schemas)\b/
 const SETTINGS: ConfigTable = { ...brokerConfigs, ...samsaConfigs }
 const NUMERIC_TYPES: readonly ConfigType[] = ['SHORT', 'INT', 'LONG', 'DOUBLE']
 
-/** A project file whose seeds have not been read. */
-export interface ProjectDocument {
+/** A project file or its override file, whose seeds have not been read. */
+interface ProjectDocument {
   readonly options: ProjectOptions
   readonly seed: Seed | string | (Seed | string)[]
   readonly warnings: readonly string[]
@@ -36,23 +38,25 @@ export interface ProjectDocument {
 }
 
 /**
- * Reads and validates a project file and all files that it names.
+ * Reads and validates a project file, its override file, and all files that they name.
  * @throws TypeError with the file and the line
  */
 export async function loadProject(
   path: string,
   storage: SeedStorage = diskStorage,
 ): Promise<Project> {
-  const document = await readProject(path, storage)
-  const { options, seed } = document
+  const { options, documents } = await readProject(path, storage)
   const seeds: LoadedSeed[] = []
-  for (const [i, each] of [seed].flat().entries()) {
-    const key = Array.isArray(seed) ? `seed[${i}]` : 'seed'
-    const loaded = await loadSeedAt(key, each, directoryOf(path), storage, document)
-    await checkProjectSeed(loaded, options, seeds).catch((error) => {
-      throw located(error, loaded.locate!)
-    })
-    seeds.push(loaded)
+  for (const document of documents) {
+    const { seed } = document
+    for (const [i, each] of [seed].flat().entries()) {
+      const key = Array.isArray(seed) ? `seed[${i}]` : 'seed'
+      const loaded = await loadSeedAt(key, each, directoryOf(path), storage, document)
+      await checkProjectSeed(loaded, options, seeds).catch((error) => {
+        throw located(error, loaded.locate!)
+      })
+      seeds.push(loaded)
+    }
   }
   return { path, options, seeds }
 }
@@ -72,17 +76,48 @@ export async function loadProjectWithDigests(
   return { ...(await loadProject(path, { ...diskStorage, read })), digests }
 }
 
-/** Reads and validates only the project file itself. @throws TypeError with the file and the line */
+/** Reads and validates only the project file and its override file. @throws TypeError with the file and the line */
 export async function readProject(
   path: string,
   storage: SeedStorage = diskStorage,
-): Promise<ProjectDocument> {
+): Promise<{ readonly options: ProjectOptions; readonly documents: readonly ProjectDocument[] }> {
   const content = storage.read(path, MAX_MIB.yaml)
   if (content === undefined) {
     // A build tool can run tests in another directory than the one in which it was started.
     const directory = isAbsolute(path) ? undefined : currentDirectory()
     throw new TypeError(`${path}: no such file${directory ? ` in ${directory}` : ''}`)
   }
+  const base = await parseDocument(path, content, (options) => options)
+  const overridePath = overridePathOf(path)
+  const overrides = overridePath && storage.read(overridePath, MAX_MIB.yaml)
+  if (!overrides) return { options: base.options, documents: [base] }
+  // In a directory such as /tmp, any user could add the file.
+  if (!isOwnPath(overridePath) && userIdOf(overridePath) !== userIdOf(path)) {
+    throw new TypeError(
+      `${overridePath} belongs to another user than ${path}. Change its owner, or remove it`,
+    )
+  }
+  // A file whose keys are all commented out overrides nothing.
+  if (!/^\s*[^#\s]/m.test(textOf(overrides))) return { options: base.options, documents: [base] }
+  const merged = await parseDocument(overridePath, overrides, (options) =>
+    withOverrides(base.options, options),
+  )
+  return { options: merged.options, documents: [base, merged] }
+}
+
+/** Like the flag `--port`, the key `port` also replaces the listeners. */
+function withOverrides(base: ProjectOptions, overrides: ProjectOptions): ProjectOptions {
+  const { config = {} } = base
+  const kept = overrides.port === undefined ? config : withoutPlacement(Object.entries(config))
+  return mergeOptions({ ...base, config: kept }, overrides)
+}
+
+/** @param complete adds the options of other files, before they are checked together */
+async function parseDocument(
+  path: string,
+  content: Buffer,
+  complete: (options: ProjectOptions) => ProjectOptions,
+): Promise<ProjectDocument> {
   let locate = (message: string): string => `${path}: ${message}`
   try {
     const { json, outline, warnings } = await parseYaml(textOf(content))
@@ -90,7 +125,7 @@ export async function readProject(
     const { seed = [], directory, ...rest } = validated(json)
     if (directory === '') throw new TypeError('directory must not be empty')
     const resolved = directory && (pathIn(directoryOf(path), directory) || '.')
-    const options = { ...rest, ...(resolved !== undefined && { directory: resolved }) }
+    const options = complete({ ...rest, ...(resolved !== undefined && { directory: resolved }) })
     checkProjectOptions(options)
     return { options, seed, warnings, locate }
   } catch (error) {

@@ -29,7 +29,7 @@ export const PROJECT_SCHEMA = {
   ...sections({
     ...OPTION_SCHEMAS,
     dockerPort: integer(
-      'The port at which local containers connect to host.docker.internal. Tests ignore it.',
+      'The port at which local containers connect to host.docker.internal. It listens on all interfaces. Tests ignore it.',
       0,
       MAX_PORT,
     ),

@@ -4,22 +4,31 @@ import type { LocalBrokers } from '../../observe/local-broker.js'
 import type { TopicConfigs } from '../../record-io/write/record-summary.js'
 import { listed } from '../../util/format.js'
 import { SeedRecord } from './seed-record.js'
-import { hasHadRecords } from './seed-tracker.js'
+import { hasHadRecords, openHistory } from './seed-tracker.js'
 
-const CLEANUP_CONFIGS = ['retention.ms', 'retention.bytes', 'cleanup.policy'] as const
-type CleanupConfig = (typeof CLEANUP_CONFIGS)[number]
+export const CLEANUP_CONFIGS = ['retention.ms', 'retention.bytes', 'cleanup.policy'] as const
+export type CleanupConfig = (typeof CLEANUP_CONFIGS)[number]
+/** The values of the topic configs that delete records. */
+export type CleanupConfigs = Readonly<Record<CleanupConfig, string>>
+
+export const KAFKA_CLEANUP: CleanupConfigs = {
+  'retention.ms': '604800000',
+  'retention.bytes': '-1',
+  'cleanup.policy': 'delete',
+}
 
 /**
- * Records the default retention and cleanup policy, if the data directory has a history. A change of branch can
- * change them unintentionally.
+ * Records the default retention and cleanup policy, if the data directory has a history or they are not Kafka's.
+ * A change of branch can change them unintentionally.
  *
  * @returns a warning for each setting that deletes existing records earlier than at the last start
  */
 export function trackRetention(running: LocalBrokers): readonly string[] {
   const record = new SeedRecord(running)
-  const { history } = record
-  if (history === undefined) return []
   const defaults = running.services.config.topicConfig(new Map())
+  const isKafkas = CLEANUP_CONFIGS.every((name) => `${defaults.get(name)}` === KAFKA_CLEANUP[name])
+  if (record.history === undefined && isKafkas) return []
+  const history = record.history ?? openHistory(record, running)
   const warnings: string[] = []
   history.cleanup ??= {}
   for (const name of CLEANUP_CONFIGS) {

@@ -34,7 +34,7 @@ const REMOVED: Finding = { kind: 'leftover', text: 'is no longer in the seed' }
 /** Compares a broker with its startup seeds. The records, topics and schemas that clients add are no differences. */
 export class SeedComparison {
   readonly #declared: DeclaredState
-  /** The differences of subjects and groups, which are compared only once. */
+  /** The differences of subjects and groups that the start has found. */
   readonly #atStart: SeedDifference[] = []
 
   private constructor(
@@ -66,8 +66,8 @@ export class SeedComparison {
   }
 
   /** @throws NotRunningError, DiskError */
-  differences(): readonly SeedDifference[] {
-    const topics = new SeedRecord(this.running()).history?.topics
+  async differences(): Promise<readonly SeedDifference[]> {
+    const { topics, groups } = new SeedRecord(this.running()).history ?? {}
     // In a cluster, the broker with the history can be stopped.
     if (topics === undefined) return this.#atStart
     const names = new Set([...this.#declared.topics.keys(), ...topics.keys()])
@@ -76,7 +76,22 @@ export class SeedComparison {
         (each): SeedDifference => ({ resource: 'topic', name, ...each }),
       ),
     )
-    return [...found, ...this.#atStart]
+    return [...found, ...(await this.#withMissingGroups([...groups!.keys()]))]
+  }
+
+  /** Replaces the findings of the start for each seeded group that no longer exists. */
+  async #withMissingGroups(seeded: readonly string[]): Promise<readonly SeedDifference[]> {
+    if (seeded.length === 0) return this.#atStart
+    await this.running().waitForGroupsLoaded()
+    const existing = new Set(await groupIds(this.running()))
+    const gone = seeded.filter((name) => !existing.has(name))
+    const text = 'has expired or was deleted, and the next start seeds it again'
+    return [
+      ...this.#atStart.filter(({ resource, name }) => resource !== 'group' || !gone.includes(name)),
+      ...gone
+        .filter((name) => this.#declared.groups.has(name))
+        .map((name): SeedDifference => ({ resource: 'group', name, kind: 'missing', text })),
+    ]
   }
 
   #compareTopic(name: string, recorded: SeededTopic | undefined): readonly Finding[] {

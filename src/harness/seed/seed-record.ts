@@ -1,8 +1,8 @@
-import { DiskError } from '../../env/disk/disk.js'
+import { type Disk, DiskError } from '../../env/disk/disk.js'
 import type { Logger } from '../../env/logger.js'
 import type { LocalBrokers } from '../../observe/local-broker.js'
+import { SEED_RECORD_FILE } from '../../storage/file-names.js'
 
-const FILE_NAME = 'samsa-seeded-subjects'
 const SUBJECT_LINE = /^(\S+) (\S+)$/gm
 const HISTORY_PREFIX = '# history '
 
@@ -59,12 +59,17 @@ export class SeedRecord {
   readonly subjects: Map<string, readonly string[]>
   history: SeedHistory | undefined
   readonly #path: string
-  readonly #disk: LocalBrokers['services']['disk']
+  readonly #disk: Disk
   #text: string
 
-  constructor({ services: { disk, logs } }: LocalBrokers) {
+  /** @param place running brokers, or the directory of a broker in another process */
+  constructor(place: LocalBrokers | { readonly disk: Disk; readonly directory: string }) {
+    const { disk, directory } =
+      'services' in place
+        ? { disk: place.services.disk, directory: place.services.logs.metadataDirectory.path }
+        : place
     this.#disk = disk
-    this.#path = `${logs.metadataDirectory.path}/${FILE_NAME}`
+    this.#path = `${directory}/${SEED_RECORD_FILE}`
     this.#text = disk.readFile(this.#path)?.toString() ?? ''
     const lines = [...this.#text.matchAll(SUBJECT_LINE)]
     this.subjects = new Map(lines.map(([, key, list]) => [key!, list!.split(',')]))

@@ -2,11 +2,13 @@ import type { Disk } from '../../env/disk/disk.js'
 import { METADATA_TOPIC } from '../../protocol/metadata-topic.js'
 import {
   BOOTSTRAP_FILE,
+  BROKER_RECORD_FILE,
   CLEAN_SHUTDOWN_FILE,
   DIGESTS_FILE,
   logDirectoryName,
   META_PROPERTIES_FILE,
   PARTITION_METADATA_FILE,
+  PROJECT_MARKER_FILE,
   REMOVAL_MARKER_FILE,
   TEMPORARY_SUFFIX,
 } from '../file-names.js'
@@ -20,8 +22,10 @@ const UNFORMATTED_FILES: readonly string[] = [
   '.lock',
   '.samsa.sock',
   'lost+found',
+  BROKER_RECORD_FILE,
   CLEAN_SHUTDOWN_FILE,
   DIGESTS_FILE,
+  PROJECT_MARKER_FILE,
   REMOVAL_MARKER_FILE,
   `${META_PROPERTIES_FILE}${TEMPORARY_SUFFIX}`,
 ]

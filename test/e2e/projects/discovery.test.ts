@@ -20,7 +20,12 @@ t.test('commands and restarts work if the first listener is for containers', asy
   await using machine = new Machine(t, { [`a/${FILE}`]: text, 'a/src/x': '' })
   t.match(await machine.run('a', 'up'), SILENT)
   for (const directory of ['a', 'a/src']) t.match(await machine.run(directory, 'topics'), SILENT)
-  t.match(await machine.run('a', 'up --fresh'), SILENT)
+  const { stdout, ...result } = await machine.run('a', 'up --fresh --json')
+  t.match(result, { exitCode: 0 })
+  t.equal(JSON.parse(stdout).addresses, `localhost:${outer}`)
+  await machine.run('a', 'down')
+  const started = await machine.run('a', 'start --background --json')
+  t.equal(JSON.parse(started.stdout).bootstrapServers, `localhost:${outer}`)
 })
 
 t.test('commands find the login and the console of a foreground broker of 0.6', async (t) => {

@@ -1,41 +1,73 @@
-import { realpathSync } from 'node:fs'
-import { join } from 'node:path'
+import {
+  cpSync,
+  existsSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
+import { dirname, join } from 'node:path'
 import type { Test } from 'tap'
-import { BrokerRecord } from '../../../src/cli/discovery/broker-record.js'
+import { isAlive } from '../../../src/env/process/processes.js'
 import { directoryWith, type Files, writeFiles } from '../../support/files.js'
-import { Samsa } from '../../support/samsa-command.js'
+import { MAIN, Samsa } from '../../support/samsa-command.js'
+import { until } from '../../support/until.js'
 
 export const FILE = 'samsa.config.yaml'
+export const OVERRIDE_FILE = 'samsa.config.override.yaml'
+
+/** Defined by the build. */
+declare const SAMSA_VERSION: string
 
 /**
- * Moves the wall clock by DAYS. When a process creates the directory INTERRUPT_AT, it is killed or, with
- * PARENT_SIGNAL, sends that signal to its parent.
+ * Moves the wall clock by DAYS, replaces port 9092 by DEFAULT_PORT, and lists each background broker's process.
+ * The first process that creates the directory INTERRUPT_AT is killed or, with PARENT_SIGNAL, sends that signal
+ * to its parent. The next broker exits immediately if the file `fail-start` exists.
  */
 const PRELOAD = `
 const fs = require('node:fs')
-const { DAYS, INTERRUPT_AT, PARENT_SIGNAL } = process.env
+const net = require('node:net')
+const { DAYS, DEFAULT_PORT, INTERRUPT_AT, PARENT_SIGNAL, SAMSA_BACKGROUND } = process.env
 const [now, mkdir] = [Date.now, fs.mkdirSync]
 Date.now = (() => now() + DAYS * 86400000).bind(Date)
-let isInterrupted = false
 fs.mkdirSync = (path, options) => {
-  if (INTERRUPT_AT && path.endsWith(INTERRUPT_AT) && !isInterrupted) {
-    isInterrupted = true
+  if (INTERRUPT_AT && path.endsWith(INTERRUPT_AT) && !fs.existsSync(__dirname + '/interrupted')) {
     fs.writeFileSync(__dirname + '/interrupted', String(process.pid))
     process.kill(PARENT_SIGNAL ? process.ppid : process.pid, PARENT_SIGNAL ?? 'SIGKILL')
   }
   return mkdir(path, options)
+}
+for (const [owner, name] of DEFAULT_PORT ? [[net.Server, 'listen'], [net.Socket, 'connect']] : []) {
+  const original = owner.prototype[name]
+  owner.prototype[name] = function (...args) {
+    const [options] = args.flat()
+    if (options?.port === 9092) options.port = Number(DEFAULT_PORT)
+    return original.apply(this, args)
+  }
+}
+if (SAMSA_BACKGROUND && require('node:worker_threads').isMainThread) {
+  fs.appendFileSync(__dirname + '/brokers', JSON.stringify([process.pid, process.cwd()]) + '\\n')
+  if (fs.existsSync(__dirname + '/fail-start')) {
+    fs.rmSync(__dirname + '/fail-start')
+    process.exit(1)
+  }
 }`
 
 /** A developer's machine, with its own state directory and date. */
 export class Machine {
   readonly root: string
   days = 0
+  /** The port that stands in for 9092. */
+  defaultPort: number | undefined
+  /** The script of the installed release. */
+  main = MAIN
 
   constructor(
     private readonly t: Test,
     files: Files = {},
   ) {
-    this.root = realpathSync(directoryWith(t, { ...files, 'preload.cjs': PRELOAD }))
+    this.root = realpathSync(directoryWith(t, { ...files, 'preload.cjs': PRELOAD, brokers: '' }))
   }
 
   get environment(): Record<string, string> {
@@ -45,6 +77,7 @@ export class Machine {
       TMPDIR: this.root,
       NODE_OPTIONS: `--require ${JSON.stringify(this.path('preload.cjs'))}`,
       DAYS: `${this.days}`,
+      DEFAULT_PORT: `${this.defaultPort ?? ''}`,
     }
   }
 
@@ -57,10 +90,9 @@ export class Machine {
   }
 
   spawn(directory: string, line: string, variables = {}): Samsa {
-    return new Samsa(this.t, this.path(directory), line.split(' '), {
-      ...this.environment,
-      ...variables,
-    })
+    const environment = { ...this.environment, ...variables }
+    const args = line.split(' ')
+    return new Samsa(this.t, this.path(directory), args, environment, undefined, this.main)
   }
 
   async run(directory: string, line: string, variables = {}) {
@@ -69,7 +101,57 @@ export class Machine {
     return { exitCode, stdout: command.stdout, stderr: command.stderr }
   }
 
-  async [Symbol.asyncDispose](): Promise<void> {
-    for (const record of BrokerRecord.all(this.environment)) await record.stop()
+  /** Lists the processes of the running background brokers, without using samsa's records. */
+  brokerProcesses(directory?: string): number[] {
+    const lines = readFileSync(this.path('brokers'), 'utf8').split('\n').slice(0, -1)
+    const alive = lines
+      .map((line): [pid: number, cwd: string] => JSON.parse(line))
+      .filter(([pid]) => isAlive(pid))
+    return alive
+      .filter(([, cwd]) => directory === undefined || cwd === this.path(directory))
+      .map(([pid]) => pid)
   }
+
+  async killBrokers(directory?: string): Promise<void> {
+    for (const pid of this.brokerProcesses(directory)) {
+      process.kill(pid, 'SIGKILL')
+      // Its other threads can keep its ports and locks for a moment after the main thread has exited.
+      await until(() => !isAlive(pid) && countThreads(pid) <= 1, 'the broker to exit')
+    }
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.killBrokers()
+  }
+}
+
+function countThreads(pid: number): number {
+  try {
+    return readdirSync(`/proc/${pid}/task`).length
+  } catch {
+    return 0
+  }
+}
+
+/** Copies the built command with another version number. @returns the copy's script */
+export function otherRelease(): string {
+  const folder = `${dirname(MAIN)}-other-release-${process.pid}`
+  const main = join(folder, 'cli.cjs')
+  if (existsSync(main)) return main
+  cpSync(dirname(MAIN), folder, { recursive: true })
+  process.once('exit', () => rmSync(folder, { recursive: true }))
+  const bundles = readdirSync(join(folder, 'cli')).filter((name) => name.endsWith('.js'))
+  let launcher = readFileSync(main, 'utf8')
+  for (const name of bundles) {
+    const text = readFileSync(join(folder, 'cli', name), 'utf8')
+    // The name is the key of the compile cache.
+    const key = name.slice(0, -'.js'.length)
+    launcher = launcher.replaceAll(key, `other-${key}`)
+    writeFileSync(
+      join(folder, 'cli', `other-${name}`),
+      text.replaceAll(`"${SAMSA_VERSION}"`, '"99.0.0"'),
+    )
+  }
+  writeFileSync(main, launcher)
+  return main
 }

@@ -42,7 +42,7 @@ t.test('help, completion and the parser agree on every command', async (t) => {
       name,
     )
     t.strictSame((await complete(`${name} `)).slice(0, subcommands.length), subcommands, name)
-    for (const { words } of forms) {
+    for (const { words, options: own = {} } of forms) {
       const lines = await help(words)
       t.match(lines[0], containing(`Usage: samsa ${words} `))
       t.strictSame(
@@ -52,7 +52,11 @@ t.test('help, completion and the parser agree on every command', async (t) => {
       )
       const options = matches(lines, /^ {2}(?:-\w, )?(--[\w-]+(?: \S+)?)/)
       const flags = options.map((option) => option.split(' ')[0])
-      t.strictSame(await complete(`${words} --`), flags, `${words}: options`)
+      const unlisted = Object.keys(own).flatMap((each) =>
+        own[each]!.isUnlisted ? `--${each}` : [],
+      )
+      const completed = flags.toSpliced(-1, 0, ...unlisted)
+      t.strictSame(await complete(`${words} --`), completed, `${words}: options`)
       const all = options.map((option) => option.replace(/ .*/, ' 1')).join(' ')
       t.strictSame(await help(`${words} ${all}`), lines, `${words}: accepts them`)
     }

@@ -7,7 +7,8 @@ import type {
 } from '../../../harness/control/models.js'
 import type { Of } from '../../../http/schema.js'
 import type { CommandForm } from '../../context/command.js'
-import { path } from '../../context/control-client.js'
+import { hasControlUrl, path } from '../../context/control-client.js'
+import { findProject } from '../../discovery/project-discovery.js'
 import { UsageError } from '../../parsing/usage.js'
 import { parseDuration } from '../../parsing/values.js'
 import { cell, table, timeText } from '../../terminal/table.js'
@@ -68,9 +69,11 @@ export const brokerControlCommands: readonly CommandForm[] = [
       try {
         return { json: await call.api.post('/restart'), lines: ['restarted'] }
       } catch (error) {
-        if (error instanceof UsageError)
-          error.message += '. To apply an edited project file, run samsa up'
-        throw error
+        const isUnspecified = !hasControlUrl(call.value('control'), call.environment)
+        if (!(error instanceof UsageError && isUnspecified && findProject())) throw error
+        throw new UsageError(
+          'this command needs a running broker whose project file has the key controlPort.\nTo apply edited files, run: samsa up\nTo restart the broker, run: samsa down && samsa up',
+        )
       }
     },
   },

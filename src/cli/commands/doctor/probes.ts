@@ -3,6 +3,7 @@ import type { NetworkAddress } from '../../../env/net/network.js'
 import { systemNetwork } from '../../../env/net/node-network.js'
 import { API_HEADER, CONSOLE_PATH } from '../../../harness/control/endpoint.js'
 import { shellQuote } from '../../../util/shell-quote.js'
+import { findProject } from '../../discovery/project-discovery.js'
 
 const TIMEOUT_MS = 5000
 /** ApiVersions v0 from the client `samsa`. Its correlation id is CRLF CRLF, at which an HTTP server replies. */
@@ -40,7 +41,10 @@ export async function describeServer(address: NetworkAddress): Promise<string | 
   const text = addressText(address)
   const error = await connectionError(address)
   if (error !== undefined) {
-    return `no server accepts connections at ${text} (${error}); start a broker with samsa start, specify another address with --bootstrap, or list background brokers with samsa status`
+    const advice = findProject()
+      ? "start this project's broker with samsa up"
+      : 'start a broker with samsa start'
+    return `no server accepts connections at ${text} (${error}); ${advice}, specify another address with --bootstrap, or list background brokers with samsa status`
   }
   // A broker would report an HTTP request as a problem.
   if (!(await repliesWithText(address).catch(() => false))) return undefined

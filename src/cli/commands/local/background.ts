@@ -2,13 +2,27 @@ import { currentDirectory } from '../../../env/disk/absolute-path.js'
 import { NodeDisk } from '../../../env/disk/node-disk.js'
 import { pause, systemClock } from '../../../env/time/clock.js'
 import type { CommandContext, CommandForm, CommandOutput } from '../../context/command.js'
-import { BrokerRecord } from '../../discovery/broker-record.js'
-import { findProjectBroker } from '../../discovery/local-brokers.js'
-import { projectDirectory, projectPort } from '../../discovery/project-discovery.js'
-import { otherProjectOf } from '../../discovery/target.js'
+import { type BrokerRecord, localAddressOf } from '../../discovery/broker-record.js'
+import {
+  findProjectBroker,
+  listBrokers,
+  runningBrokers,
+  waitForStartingBrokers,
+} from '../../discovery/local-brokers.js'
+import { belongsTo, otherOwnerOf, ownerOf } from '../../discovery/ownership.js'
+import {
+  currentProject,
+  describeIgnoredFiles,
+  findProject,
+  type LocalProject,
+  possibleDataDirectories,
+  projectPort,
+} from '../../discovery/project-discovery.js'
+import { withProjectLock } from '../../discovery/project-lock.js'
 import type { Environment } from '../../parsing/environment.js'
 import { UsageError } from '../../parsing/usage.js'
 import { cell, table, timeText } from '../../terminal/table.js'
+import { requireNoUnknownBroker } from './unknown-broker.js'
 
 const FOLLOW_POLL_MS = 200
 const READ_BYTES = 64 * 1024
@@ -16,11 +30,29 @@ const READ_BYTES = 64 * 1024
 export const backgroundCommands: readonly CommandForm[] = [
   {
     words: 'up',
-    help: "Run this project's broker in the background, or restart it if its files have changed. The project file can be in a parent directory.",
-    options: { fresh: { help: 'Rename the data directory, and start with only the seed' } },
-    run: async (call) => (await import('./up.js')).up(call),
+    help: "Run this project's broker in the background, or restart it if its files, SAMSA_PROFILE or the release of samsa have changed. The project file can be in a parent directory. Without one, the broker has Kafka's defaults. A start that would delete stored records is refused.",
+    options: {
+      fresh: { help: 'Rename the data directory, and start with only the seed' },
+      'accept-data-loss': {
+        help: 'Start although a stricter retention or cleanup policy deletes records, or the project file is missing',
+      },
+    },
+    hints: {
+      '-d, --detach, --background, --wait':
+        'samsa up always starts the broker in the background, and waits until it is ready',
+      '--force-recreate, -V, --renew-anon-volumes':
+        'to start with only the seed, run samsa up --fresh',
+      '-p, --port, --set, --seed, --brokers, --schema-registry, --docker-port, --profile, --data-dir':
+        'samsa up reads its options from samsa.config.yaml and samsa.config.override.yaml',
+    },
+    run: (call) => inTurn(call, async (project) => (await import('./up/up.js')).up(call, project)),
   },
-  { words: 'down', help: "Stop this project's background broker, and keep its data", run: down },
+  {
+    words: 'down',
+    help: "Stop this project's background broker, and keep its data",
+    hints: { '-v, --volumes': 'to start again with only the seed, run samsa up --fresh' },
+    run: (call) => inTurn(call, (project) => down(call, project)),
+  },
   {
     words: 'status',
     help: 'List background brokers, and their differences from their project files',
@@ -30,26 +62,7 @@ export const backgroundCommands: readonly CommandForm[] = [
     words: 'stop',
     args: ['[PORT]'],
     help: 'Stop a background broker',
-    run: async (call) => {
-      const broker = await selectBroker(call)
-      const { addresses, workingDirectory } = broker.state
-      const other = call.args.length === 0 ? otherProjectOf(broker) : undefined
-      if (other !== undefined) {
-        throw new Error(
-          `this project has no background broker, and ${addresses} belongs to the project in ${other}.\nTo stop that broker, run: samsa stop ${broker.clientPorts[0]}`,
-        )
-      }
-      const isRunning = await broker.stop()
-      const text = isRunning
-        ? `stopped ${cell(addresses)}`
-        : `${cell(addresses)} had already exited`
-      const json = { addresses, wasRunning: isRunning, workingDirectory }
-      if (workingDirectory === undefined) return { json, lines: [text] }
-      const origin = `started in ${cell(workingDirectory)}`
-      const mayBeMistake = call.args.length === 0 && workingDirectory !== currentDirectory()
-      if (mayBeMistake && !call.isTerminal) call.notify(`that broker was ${origin}`)
-      return { json, lines: [text], terminalLines: [`${text} (${origin})`] }
-    },
+    run: (call) => (currentDirectory() ? inTurn(call, () => stop(call)) : stop(call)),
   },
   {
     words: 'logs',
@@ -60,8 +73,10 @@ export const backgroundCommands: readonly CommandForm[] = [
     },
     run: async (call) => {
       const broker = await selectBroker(call)
-      const other = call.args.length === 0 ? otherProjectOf(broker) : undefined
-      if (other !== undefined) call.notify(`this log belongs to the project in ${other}`)
+      const other = call.args.length === 0 ? otherOwnerOf(broker.state) : undefined
+      if (other !== undefined) call.notify(`this log belongs to ${other.text}`)
+      if (new NodeDisk().stat(broker.logFile) === undefined)
+        call.notify(`${broker.logFile} was deleted. A restart of the broker creates a new log`)
       const log = new LogReader(broker.logFile, call.print)
       log.read()
       while (call.has('follow') && (await broker.isRunning())) {
@@ -73,19 +88,57 @@ export const backgroundCommands: readonly CommandForm[] = [
   },
 ]
 
-const backgroundBrokers = (environment: Environment): readonly BrokerRecord[] =>
-  BrokerRecord.all(environment).filter(({ state }) => state.isBackground)
+const backgroundBrokers = async (environment: Environment): Promise<readonly BrokerRecord[]> =>
+  (await listBrokers(environment)).filter(({ state }) => state.isBackground)
+
+/** Runs a command that starts or stops the project's broker, after the commands that were earlier. */
+function inTurn(
+  { notify, environment }: CommandContext,
+  command: (project: LocalProject) => Promise<CommandOutput>,
+): Promise<CommandOutput> {
+  for (const sentence of describeIgnoredFiles()) notify(`warning: ${sentence}`)
+  const project = currentProject()
+  return withProjectLock(project, async () => {
+    await waitForStartingBrokers(environment)
+    return command(project)
+  })
+}
+
+async function stop(call: CommandContext): Promise<CommandOutput> {
+  const broker = await selectBroker(call)
+  const { addresses, workingDirectory } = broker.state
+  const other = call.args.length === 0 ? otherOwnerOf(broker.state) : undefined
+  if (other !== undefined) {
+    throw new Error(
+      `this project has no background broker, and ${addresses} belongs to ${other.text}.\nTo stop that broker, run: samsa stop ${broker.clientPorts[0]}`,
+    )
+  }
+  const isRunning = await broker.stop()
+  const text = isRunning ? `stopped ${cell(addresses)}` : `${cell(addresses)} had already exited`
+  const json = { addresses, wasRunning: isRunning, workingDirectory }
+  if (workingDirectory === undefined) return { json, lines: [text] }
+  const origin = `started in ${cell(workingDirectory)}`
+  const mayBeMistake = call.args.length === 0 && workingDirectory !== currentDirectory()
+  if (mayBeMistake && !call.isTerminal) call.notify(`that broker was ${origin}`)
+  return { json, lines: [text], terminalLines: [`${text} (${origin})`] }
+}
 
 async function status({ environment, notify }: CommandContext): Promise<CommandOutput> {
-  const { changedFiles, describeChanges } = await import('../../discovery/project-changes.js')
+  const { changedFiles, describeChanges, describeExposure, exposureOf } = await import(
+    '../../discovery/project-changes.js'
+  )
+  for (const sentence of describeIgnoredFiles()) notify(`warning: ${sentence}`)
+  const here = findProject()
+  const list = () => listBrokers(environment)
   const brokers = []
-  for (const record of BrokerRecord.all(environment)) {
+  for (const record of await (here ? withProjectLock(here, list) : list())) {
     // The output must not contain tokens.
     const { consoleUrl, controlToken, project, isBackground, isLoginRestricted, ...state } =
       record.state
     const isRunning = await record.isRunning()
-    for (const text of isRunning ? describeChanges(record.state) : []) {
-      notify(`${project?.directory ?? state.addresses}: ${text}`)
+    const exposure = describeExposure(exposureOf(record.state)) ?? []
+    for (const text of isRunning ? describeChanges(record.state).concat(exposure) : []) {
+      notify(`${(project && ownerOf(record.state)?.path) ?? state.addresses}: ${text}`)
     }
     if (!isBackground) continue
     brokers.push({
@@ -107,17 +160,31 @@ async function status({ environment, notify }: CommandContext): Promise<CommandO
   return { json: { brokers }, lines: table(names, rows) }
 }
 
-async function down({ environment }: CommandContext): Promise<CommandOutput> {
-  const directory = projectDirectory()
-  const broker = await findProjectBroker(directory, environment)
+async function down(call: CommandContext, project: LocalProject): Promise<CommandOutput> {
+  const { environment } = call
+  const startedHere = await runningBrokers(
+    environment,
+    ({ state }) => state.project?.directory === project.directory,
+  )
+  // A directory without a project file has no other broker than the one of `--project`.
+  const fallback = project.file === undefined ? startedHere.at(-1) : undefined
+  const broker = (await findProjectBroker(project, environment)) ?? fallback
   if (broker === undefined) {
-    const crashed = backgroundBrokers(environment).filter(
-      ({ state }) => state.project?.directory === directory,
-    )
-    for (const each of crashed) await each.stop()
-    return { json: { wasRunning: false }, lines: [`no broker is running for ${cell(directory)}`] }
+    for (const each of await backgroundBrokers(environment)) {
+      if (belongsTo(each.state, project)) await each.stop()
+    }
+    for (const data of await possibleDataDirectories(project)) {
+      await requireNoUnknownBroker(data, environment)
+    }
+    for (const { state } of startedHere)
+      call.notify(
+        `the broker at ${state.addresses} keeps running, because it belongs to ${ownerOf(state)!.text}`,
+      )
+    const lines = [`no broker is running for ${cell(project.directory)}`]
+    return { json: { wasRunning: false }, lines }
   }
-  const { addresses, isBackground, pid } = broker.state
+  const addresses = localAddressOf(broker.state)
+  const { isBackground, pid } = broker.state
   if (!isBackground) {
     throw new Error(
       `this project's broker at ${addresses} runs in the foreground (process ${pid}). Stop it there`,
@@ -136,13 +203,13 @@ async function down({ environment }: CommandContext): Promise<CommandOutput> {
  * @throws UsageError if several brokers match
  */
 async function selectBroker({ args: [port], environment }: CommandContext): Promise<BrokerRecord> {
-  const all = backgroundBrokers(environment)
+  const all = await backgroundBrokers(environment)
   let matching = all.filter((each) => port === undefined || each.clientPorts.includes(Number(port)))
   const preferences: ((record: BrokerRecord) => boolean | Promise<boolean>)[] = [
-    (each) => port !== undefined || otherProjectOf(each) === undefined,
+    (each) => port !== undefined || otherOwnerOf(each.state) === undefined,
     (each) => each.isRunning(),
     ({ state }) => state.workingDirectory === currentDirectory(),
-    ({ state }) => state.project?.directory === projectDirectory(),
+    ({ state }) => belongsTo(state, currentProject()),
     async ({ clientPorts }) => clientPorts[0] === (await projectPort()),
   ]
   for (const isPreferred of preferences) {

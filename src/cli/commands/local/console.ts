@@ -7,7 +7,7 @@ import type { BrokerState } from '../../discovery/broker-record.js'
 import { DEFAULT_ADDRESS } from '../../discovery/default-address.js'
 import { findBrokerByConsole, findProjectBroker } from '../../discovery/local-brokers.js'
 import { findOldConsoleUrl } from '../../discovery/old-records.js'
-import { projectDirectory } from '../../discovery/project-discovery.js'
+import { currentProject, findProject } from '../../discovery/project-discovery.js'
 import type { Environment } from '../../parsing/environment.js'
 import { UsageError } from '../../parsing/usage.js'
 
@@ -53,7 +53,7 @@ async function locateConsole(call: CommandContext): Promise<string> {
   const url = broker ? broker.state.consoleUrl : await findOldConsole(text, environment)
   if (url !== undefined) return url
   throw new Error(
-    `no samsa broker with a console found at ${text}; samsa start runs one and prints its console URL`,
+    `no samsa broker with a console found at ${text}; samsa ${findProject() ? 'up' : 'start'} runs one and prints its console URL`,
   )
 }
 
@@ -83,7 +83,7 @@ export async function localControlOptions(call: CommandContext): Promise<Control
 export async function projectControlOptions(call: CommandContext): Promise<ControlOptions> {
   const { value, environment } = call
   if (hasControlUrl(value('control'), environment) || environment.SAMSA_BOOTSTRAP) return {}
-  const state = (await findProjectBroker(projectDirectory(), environment))?.state
+  const state = (await findProjectBroker(currentProject(), environment))?.state
   return state?.controlUrl && !state.project!.hasFlags ? controlOptionsOf(state, call) : {}
 }
 

@@ -5,10 +5,6 @@ import type { LoadedSeed } from '../../../harness/seed/loaded-seed.js'
 import type { BrokerProject } from '../../discovery/project-discovery.js'
 import type { LogLevel } from '../../terminal/log-levels.js'
 
-export const DEFAULT_DATA_DIR = 'samsa-data'
-/** Separate from the single-node directory, which has a different layout. */
-export const DEFAULT_CLUSTER_DIR = 'samsa-cluster'
-
 /** The start options, and the flags of `samsa start` that have no equivalent option. */
 export interface CommandOptions extends Omit<StartOptions, 'users'> {
   /** Passwords by user name. An undefined password is generated. */

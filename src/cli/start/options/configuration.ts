@@ -21,12 +21,13 @@ import {
 import { parseProperties } from '../../../protocol/java/properties.js'
 import { parseScramArgument } from '../../../security/sasl/scram/scram-argument.js'
 import { textOrLatin1 } from '../../../util/text.js'
+import { DEFAULT_DATA_DIR } from '../../discovery/data-directory.js'
 import { DEFAULT_HOST, DEFAULT_PORT } from '../../discovery/default-address.js'
 import type { Environment } from '../../parsing/environment.js'
 import { UsageError } from '../../parsing/usage.js'
 import { isForBitnami } from '../image/bitnami.js'
 import { onAllInterfaces } from '../image/listeners.js'
-import { DEFAULT_DATA_DIR, hasUsers, isSecured, type StartArguments } from './arguments.js'
+import { hasUsers, isSecured, type StartArguments } from './arguments.js'
 import {
   applyImageConventions,
   CONTAINER_DEFAULTS,

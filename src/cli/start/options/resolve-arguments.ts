@@ -1,6 +1,6 @@
 import { dirname, resolve } from 'node:path'
 import { currentDirectory } from '../../../env/disk/absolute-path.js'
-import { realPath } from '../../../env/disk/host-files.js'
+import { readNamedFile, realPath } from '../../../env/disk/host-files.js'
 import { withoutPlacement } from '../../../harness/options/placement.js'
 import { profileIn } from '../../../harness/options/profiles.js'
 import {
@@ -11,7 +11,12 @@ import {
   type ProjectOptions,
 } from '../../../harness/project/project.js'
 import { DEFAULT_REGISTRY_PORT } from '../../discovery/default-address.js'
-import { findEnclosingProject, findProjectFile } from '../../discovery/project-discovery.js'
+import {
+  type BrokerProject,
+  describeIgnoredFiles,
+  findEnclosingProject,
+  findProjectFile,
+} from '../../discovery/project-discovery.js'
 import type { Environment } from '../../parsing/environment.js'
 import type { ParsedArguments } from '../../parsing/parser.js'
 import { createRootCommand, parseCommand } from '../../parsing/parser.js'
@@ -21,6 +26,9 @@ import type { CommandOptions, StartArguments } from './arguments.js'
 import { checkArguments } from './check-arguments.js'
 import { parseFlags } from './parse-flags.js'
 import { START } from './start-command.js'
+
+/** Holds the path of a file with a {@link BrokerProject}, whose options replace the project's current files. */
+export const RESTORE_VARIABLE = 'SAMSA_RESTORED_PROJECT'
 
 /**
  * Combines the command line, the environment and the project file, in this order of precedence.
@@ -33,6 +41,8 @@ export async function resolveStartArguments(
 ): Promise<StartArguments> {
   const flags = parseFlags(parsed)
   const given = { ...flags, profile: flags.profile ?? profileIn(environment) }
+  const restored = environment[RESTORE_VARIABLE]
+  if (restored) return restoredArguments(restored, given, environment)
   const path = parsed.has('no-project') ? undefined : (parsed.value('project') ?? findProjectFile())
   if (path === undefined) return withoutProjectFile(toStartArguments(given), parsed)
   if (path === '') throw new UsageError('--project must not be empty')
@@ -48,6 +58,7 @@ export async function resolveStartArguments(
     file: resolve(path),
     digests,
     hasFlags: hasFlags(parsed),
+    options: project.options,
   }
   const defaults = await withoutOverridden(project.options, given, environment)
   try {
@@ -71,6 +82,18 @@ export async function resolveStartArguments(
   }
 }
 
+/** Returns the options of an earlier broker. The data directory already has its seeds. */
+async function restoredArguments(
+  path: string,
+  given: CommandOptions,
+  environment: Environment,
+): Promise<StartArguments> {
+  const project: BrokerProject = JSON.parse(readNamedFile(path).toString('utf8'))
+  const options = await withoutOverridden(project.options ?? {}, given, environment)
+  const args = toStartArguments({ ...mergeOptions(options, given), tls: options.tls || given.tls })
+  return { ...args, project: { ...project, isRestored: true } }
+}
+
 /**
  * Parses options of `samsa start` for commands that configure a node in the same way.
  *
@@ -92,6 +115,18 @@ function toStartArguments({ schemaRegistry, ...options }: CommandOptions): Start
     tlsHosts: tlsHosts.length > 0 ? tlsHosts : hosts,
   }
   checkArguments(args)
+  return args
+}
+
+/** Like {@link resolveStartArguments}, but also reports the project files that the start does not read. */
+export async function resolveStartCommand(
+  parsed: ParsedArguments,
+  environment: Environment,
+): Promise<StartArguments> {
+  const args = await resolveStartArguments(parsed, environment)
+  if (args.project !== undefined && !parsed.has('project')) {
+    for (const sentence of describeIgnoredFiles()) printWarning(sentence)
+  }
   return args
 }
 
@@ -120,7 +155,13 @@ function hasFlags(parsed: ParsedArguments): boolean {
 function withoutProjectFile(args: StartArguments, parsed: ParsedArguments): StartArguments {
   const directory = currentDirectory()
   if (directory === undefined || parsed.has('no-project') || isTestBroker(args)) return args
-  const project = { directory, file: undefined, digests: {}, hasFlags: hasFlags(parsed) }
+  const project = {
+    directory,
+    file: undefined,
+    digests: {},
+    hasFlags: hasFlags(parsed),
+    options: {},
+  }
   const parent = findEnclosingProject()
   if (parent === undefined) return { ...args, project }
   const projectNote = `it ignores ${parent} in a parent directory; samsa up runs that project`

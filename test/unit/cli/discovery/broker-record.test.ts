@@ -4,14 +4,6 @@ import { findBrokerAt } from '../../../../src/cli/discovery/local-brokers.js'
 import { NodeDisk } from '../../../../src/env/disk/node-disk.js'
 import { directoryWith } from '../../../support/files.js'
 
-/** Simulates a broker that exits and removes its directory just before the lock is tested. */
-class VanishingDisk extends NodeDisk {
-  override lock(path: string) {
-    this.remove(path)
-    return super.lock(path)
-  }
-}
-
 const STATE = { pid: 1, addresses: 'node1:9092', startedMs: 0 }
 const CONSOLE = 'http://127.0.0.1:1/console/'
 const RECORDS = {
@@ -32,7 +24,8 @@ const RECORDS = {
 
 t.test('a broker that exits during a status check is reported as stopped', async (t) => {
   const home = directoryWith(t, RECORDS['this release'])
-  const [found] = BrokerRecord.all({ XDG_STATE_HOME: home, TMPDIR: home }, new VanishingDisk())
+  const [found] = BrokerRecord.all({ XDG_STATE_HOME: home, TMPDIR: home })
+  new NodeDisk().remove(found!.directory)
   t.equal(await found!.isRunning(), false)
   t.match(found!.state, STATE)
   await t.resolves(found!.remove())

@@ -1,0 +1,166 @@
+import { readdirSync, rmSync } from 'node:fs'
+import t from 'tap'
+import { freePort } from '../../support/ports.js'
+import { until } from '../../support/until.js'
+import { FILE, Machine } from './machine.js'
+
+const A = `a/${FILE}`
+const KEEP = 'log.retention.ms: -1'
+const CONFIRM = 'up --accept-data-loss'
+const DAY_MS = 86_400_000
+
+const project = (config: string, configs = '', rest = ''): string => `profile: fast
+port: 0
+config: { log.retention.check.interval.ms: 100, log.cleaner.backoff.ms: 100, ${config} }
+seed: { topics: { orders: { configs: { ${configs} } } } }
+${rest}`
+
+const refusal = (cause: string) => ({
+  exitCode: 1,
+  stderr: new RegExp(`delete records of orders, because ${cause}.*\\n.*\\n.*samsa ${CONFIRM}\\n`),
+})
+
+/** Imports two records with the same key, in separate batches. */
+async function writeOldRecords(machine: Machine, days: number): Promise<void> {
+  const timestamp = Date.now() - days * DAY_MS
+  machine.write({ 'old.jsonl': JSON.stringify({ key: 'k', value: 'old', timestamp }) })
+  for (let i = 0; i < 2; i++) await machine.run('a', 'import orders ../old.jsonl')
+}
+
+const countRecords = async (machine: Machine): Promise<number> =>
+  JSON.parse((await machine.run('a', 'records orders --json')).stdout).records.length
+
+const CHANGES: readonly (readonly [before: string, after: string, cause: string])[] = [
+  [project(KEEP), project(''), 'log.retention.ms changes from -1 to 604800000'],
+  [project(KEEP), project('log.retention.hours: 1'), 'log.retention.ms changes from -1 to 3600000'],
+  [project(KEEP), project(KEEP, 'retention.ms: 1000'), 'the topic config retention.ms changes'],
+  [project(KEEP), project(`${KEEP}, log.retention.bytes: 0`), 'log.retention.bytes changes'],
+  [project(KEEP), project(KEEP, 'cleanup.policy: compact'), 'the topic config cleanup.policy'],
+  // The first retention check would run before the seed has set the config.
+  [project(KEEP), project('', 'retention.ms: -1'), 'log.retention.ms changes'],
+  [project('log.cleanup.policy: compact'), project(''), 'log.cleanup.policy changes'],
+  [project(KEEP, '', 'brokers: 2'), project('', '', 'brokers: 2'), 'log.retention.ms'],
+  [project(KEEP, '', 'users: { a: b }'), project('', '', 'users: { a: b }'), 'log.retention.ms'],
+]
+
+for (const [before, after, cause] of CHANGES) {
+  t.test(`up refuses, also while the broker is stopped: ${cause}`, async (t) => {
+    await using machine = new Machine(t, { [A]: before })
+    await machine.run('a', 'up')
+    await writeOldRecords(machine, 10)
+    const running = machine.brokerProcesses()
+    machine.write({ [A]: after })
+    t.match(await machine.run('a', 'up'), refusal(cause))
+    t.strictSame(machine.brokerProcesses(), running)
+    await machine.killBrokers()
+    t.match(await machine.run('a', 'up'), refusal(cause))
+    machine.write({ [A]: before })
+    t.match(await machine.run('a', 'up'), { exitCode: 0 })
+    t.equal(await countRecords(machine), 2)
+  })
+}
+
+t.test('a confirmed start deletes the records, and later ones need no confirmation', async (t) => {
+  await using machine = new Machine(t, { [A]: project(KEEP) })
+  await machine.run('a', 'up')
+  await writeOldRecords(machine, 10)
+  machine.write({ [A]: project('log.initial.task.delay.ms: 0') })
+  t.match(await machine.run('a', CONFIRM), { exitCode: 0 })
+  await until(async () => (await countRecords(machine)) === 0, 'the deletion')
+  await machine.run('a', 'produce orders new')
+  await machine.run('a', 'down')
+  machine.days = 8
+  t.match(await machine.run('a', 'up'), { exitCode: 0 })
+})
+
+t.test('a change that deletes nothing needs no confirmation', async (t) => {
+  await using machine = new Machine(t, { [A]: project(KEEP) })
+  await machine.run('a', 'up')
+  await writeOldRecords(machine, 10)
+  for (const text of [
+    project('log.retention.hours: 1000'),
+    project(`${KEEP}, log.retention.bytes: 1`),
+    project('log.initial.task.delay.ms: 30000', 'retention.ms: -1'),
+  ]) {
+    machine.write({ [A]: text })
+    t.match(await machine.run('a', 'up'), { exitCode: 0, stdout: /is ready/ }, text)
+  }
+  t.equal(await countRecords(machine), 2)
+  await machine.run('a', 'topics purge orders')
+  machine.write({ [A]: project('', 'retention.ms: 1000') })
+  t.match(await machine.run('a', 'up'), { exitCode: 0 }, 'purged records do not count')
+})
+
+t.test('a dynamic default keeps the records that the file does not', async (t) => {
+  await using machine = new Machine(t, { [A]: project(KEEP) })
+  await machine.run('a', 'up')
+  await writeOldRecords(machine, 10)
+  t.match(await machine.run('a', 'configs set broker 1 log.retention.ms=-1'), { exitCode: 0 })
+  machine.write({ [A]: project('log.initial.task.delay.ms: 0') })
+  t.match(await machine.run('a', 'up'), { exitCode: 0 })
+  t.equal(await countRecords(machine), 2)
+})
+
+t.test('records that expire only by a later start need a confirmation then', async (t) => {
+  await using machine = new Machine(t, { [A]: project(KEEP) })
+  await machine.run('a', 'up')
+  await writeOldRecords(machine, 5)
+  machine.write({ [A]: project('') })
+  t.match(await machine.run('a', 'up'), { exitCode: 0, stderr: /warning: log.retention.ms/ })
+  await machine.run('a', 'down')
+  machine.days = 3
+  t.match(await machine.run('a', 'up'), refusal('log.retention.ms changes from -1'))
+  machine.write({ [A]: project(KEEP) })
+  t.match(await machine.run('a', 'up'), { exitCode: 0 })
+  t.equal(await countRecords(machine), 2)
+})
+
+t.test('up needs a confirmation only once to run without a file that it had', async (t) => {
+  for (const directory of ['', 'directory: data']) {
+    await using machine = new Machine(t, {
+      [A]: project(KEEP, '', directory),
+      'a/.git': '',
+      'a/src/x': '',
+    })
+    machine.defaultPort = await freePort()
+    for (const line of ['up', 'down']) await machine.run('a', line)
+    rmSync(machine.path(A))
+    t.match(await machine.run('a/src', 'up'), {
+      exitCode: 1,
+      stderr: /samsa.config.yaml is missing/,
+    })
+    for (const line of [CONFIRM, 'down', 'up'])
+      t.match(await machine.run('a/src', line), { exitCode: 0 }, line)
+    t.strictSame(readdirSync(machine.path('a/src')), ['x'])
+  }
+})
+
+t.test('up keeps the records of a start with flags, and of data without a marker', async (t) => {
+  await using machine = new Machine(t, { 'a/.git': '' })
+  machine.defaultPort = await freePort()
+  await machine.run('a', 'start --background --set log.retention.ms=-1')
+  await writeOldRecords(machine, 10)
+  await machine.run('a', 'stop')
+  t.match(await machine.run('a', 'up'), refusal('log.retention.ms changes from -1'))
+  rmSync(machine.path('a/samsa-data/samsa-seeded-subjects'))
+  machine.write({ [A]: project('') })
+  t.match(await machine.run('a', 'up'), refusal('log.retention.ms is 604800000, and its earlier'))
+})
+
+t.test('a failed start restores the users, the profile and the data', async (t) => {
+  const text = project(KEEP, '', 'tls: true\nusers: { ada: secret }')
+  await using machine = new Machine(t, { [A]: text })
+  await machine.run('a', 'up', { SAMSA_PROFILE: 'test' })
+  await writeOldRecords(machine, 10)
+  machine.write({ [A]: project(`${KEEP}, node.id: 7`) })
+  const restored = { exitCode: 1, stderr: /earlier broker is running again/ }
+  t.match(await machine.run('a', 'up'), restored)
+  machine.write({ 'fail-start': '' })
+  t.match(await machine.run('a', 'up --fresh'), restored)
+  const { stdout } = await machine.run('a', 'status --json')
+  t.match(JSON.parse(stdout).brokers[0], { profile: 'test', logins: { 0: { user: 'ada' } } })
+  t.notMatch(stdout, /secret/)
+  t.equal(await countRecords(machine), 2)
+  machine.write({ [A]: text })
+  t.match(await machine.run('a', 'up'), { exitCode: 0, stdout: /restored after a failed start/ })
+})

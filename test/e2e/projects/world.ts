@@ -1,0 +1,369 @@
+// The model of a machine with two repositories and a worktree. Each method runs commands, and checks them.
+import assert from 'node:assert/strict'
+import { existsSync, readdirSync, rmSync } from 'node:fs'
+import { isDeepStrictEqual } from 'node:util'
+import type { SeedDifference } from '../../../src/harness/seed/seed-comparison.js'
+import { startBroker } from '../../../src/index.js'
+import { freePort } from '../../support/ports.js'
+import { MAIN } from '../../support/samsa-command.js'
+import { until } from '../../support/until.js'
+import {
+  type Branch,
+  type Edit,
+  filesOf,
+  isFromClient,
+  observe,
+  query,
+  type Revision,
+  valuesOf,
+} from './checkout.js'
+import { FILE, type Machine, OVERRIDE_FILE, otherRelease } from './machine.js'
+
+const CONFIRM = '--accept-data-loss'
+const DAY_MS = 86_400_000
+
+export interface Project {
+  readonly name: string
+  /** The port in the project file. */
+  readonly port: number
+  readonly files: Revision
+  /** The files and the release with which the running broker started. */
+  running: (Revision & { readonly main: string; isRestored?: boolean }) | undefined
+  hasData: boolean
+  /** The values that clients have written to `orders`, which has no retention. */
+  written: string[]
+  /** The month-old values in `archive`, which has the default retention. */
+  archived: string[]
+  /** Whether the data has been used without retention, and nobody has confirmed another. */
+  isKept: boolean
+  /** Whether the data can have other records that are older than seven days. */
+  isAged: boolean
+  /** Whether an event since the data directory's creation can have caused a difference. */
+  isDisturbed: boolean
+}
+
+type Result = Awaited<ReturnType<Machine['run']>>
+
+const portOf = ({ port, files, running }: Project): number => (running ?? files).ownPort ?? port
+const wantedPort = ({ port, files }: Project): number => files.ownPort ?? port
+
+export class World {
+  readonly projects: readonly Project[]
+
+  /** @param ports those of the repositories `a` and `b`. The worktree `w` has the files of `a`. */
+  constructor(
+    readonly machine: Machine,
+    [a, b]: readonly [number, number],
+    branch: Branch,
+  ) {
+    machine.defaultPort = b
+    this.projects = Object.entries({ a, b, w: a }).map(([name, port]) => ({
+      name,
+      port,
+      files: { branch, edits: new Set(), ownPort: undefined },
+      running: undefined,
+      hasData: false,
+      written: [],
+      archived: [],
+      isKept: false,
+      isAged: false,
+      isDisturbed: false,
+    }))
+    for (const project of this.projects) this.#write(project)
+  }
+
+  edit(project: Project, edit: Edit): void {
+    if (!project.files.edits.delete(edit)) project.files.edits.add(edit)
+    project.isDisturbed = true
+    this.#write(project)
+  }
+
+  /** Without data, a branch without the file is no project. */
+  checkOut(project: Project, branch: Branch): void {
+    if (branch === project.files.branch || (branch === 'fileless' && !project.hasData)) return
+    project.files.branch = branch
+    project.isDisturbed = true
+    this.#write(project)
+  }
+
+  async up(project: Project, directory: string, flags = '', variables = {}): Promise<void> {
+    const before = this.machine.brokerProcesses(project.name)
+    const result = await this.machine.run(directory, `up --json${flags}`, variables)
+    if (this.#isRefused(project, result, flags)) {
+      assert.deepEqual(this.machine.brokerProcesses(project.name), before, 'nothing is stopped')
+      return
+    }
+    const isCurrent = flags !== ' --fresh' && this.#isCurrent(project)
+    const { action, differences } = JSON.parse(result.stdout)
+    assert.equal(action === 'none', isCurrent, `the action was ${action}`)
+    if (project.running && project.running.main !== this.machine.main)
+      assert.match(result.stderr, /release/, 'another release is mentioned')
+    if (!isCurrent) this.#started(project, flags)
+    if (!project.isDisturbed)
+      assert.doesNotMatch(result.stderr, /warning/, 'an unchanged project is silent')
+    assert.equal(/samsa up --fresh/.test(result.stderr), differences.length > 0, result.stderr)
+    if (!isCurrent) await this.#compare(project, differences)
+  }
+
+  async fresh(project: Project, directory: string): Promise<void> {
+    if (project.files.branch !== 'fileless') await this.up(project, directory, ' --fresh')
+  }
+
+  async confirm(project: Project, directory: string): Promise<void> {
+    if (project.files.branch !== 'fileless') await this.up(project, directory, ` ${CONFIRM}`)
+  }
+
+  /** Runs three commands concurrently, one of them from a shell with another state directory. */
+  async parallel(project: Project, directory: string): Promise<void> {
+    const results = await Promise.all([
+      this.machine.run(project.name, 'up --json'),
+      this.machine.run(directory, 'up --json'),
+      this.machine.run(directory, 'up --json', this.#otherShell),
+    ])
+    const refusals = results.map((result) => this.#isRefused(project, result, '', true))
+    assert.equal(new Set(refusals).size, 1, 'all have the same result')
+    if (refusals[0]) return
+    const changes = results.filter(({ stdout }) => JSON.parse(stdout).action !== 'none')
+    assert.equal(changes.length, this.#isCurrent(project) ? 0 : 1, 'one command starts the broker')
+    if (changes.length === 0) return
+    this.#started(project, '')
+    // Other projects cannot know a broker that only the other shell's state directory lists.
+    if (changes[0] !== results[2]) return
+    await this.down(project, directory)
+  }
+
+  async down(project: Project, directory: string, variables = {}): Promise<void> {
+    const { exitCode, stderr } = await this.machine.run(directory, 'down', variables)
+    assert.equal(exitCode, 0, stderr)
+    project.running = undefined
+  }
+
+  downInOtherShell(project: Project, directory: string): Promise<void> {
+    return this.down(project, directory, this.#otherShell)
+  }
+
+  /** Deletes the state directory, and immediately runs commands that must find the broker. */
+  async loseState(project: Project, directory: string): Promise<void> {
+    rmSync(this.machine.path('samsa'), { recursive: true, force: true, maxRetries: 5 })
+    const { stdout } = await this.machine.run(directory, 'status --json')
+    const listed = JSON.parse(stdout).brokers.map(({ pid }: { pid: number }) => pid)
+    for (const pid of this.machine.brokerProcesses(project.name))
+      assert.ok(listed.includes(pid), 'status lists the broker')
+    await this.produce(project, directory)
+    const count = this.projects.filter(({ running }) => running).length
+    await until(() => this.#countRecords() >= count, 'the brokers to record themselves again')
+  }
+
+  async killBroker(project: Project): Promise<void> {
+    await this.machine.killBrokers(project.name)
+    project.running = undefined
+  }
+
+  /** Kills `up` while its broker starts, and repeats it immediately. */
+  async killUp(project: Project, directory: string): Promise<void> {
+    if (this.#mayBeRefused(project) || this.#isCurrent(project)) return
+    const before = this.machine.brokerProcesses(project.name)
+    const command = this.machine.spawn(directory, 'up')
+    const isNew = (pid: number): boolean => !before.includes(pid)
+    await until(
+      () => this.machine.brokerProcesses(project.name).some(isNew) || command.exitCode,
+      'the new broker',
+    )
+    await command.kill('SIGKILL')
+    project.isDisturbed = true
+    const { exitCode, stderr } = await this.machine.run(directory, 'up')
+    assert.equal(exitCode, 0, stderr)
+    this.#started(project, '')
+  }
+
+  /** Lets the start of the new broker fail, after every check has passed. */
+  async failStart(project: Project, directory: string): Promise<void> {
+    if (this.#mayBeRefused(project) || this.#isCurrent(project)) return
+    this.machine.write({ 'fail-start': '' })
+    await this.#expectFailure(project, this.machine.run(directory, 'up'))
+  }
+
+  /** Kills a fresh start between the two seeds of `orders`. */
+  async interrupt(project: Project, directory: string): Promise<void> {
+    if (this.#rivalOf(project) !== undefined || project.files.branch === 'fileless') return
+    rmSync(this.machine.path('interrupted'), { force: true })
+    const result = this.machine.run(directory, 'up --fresh', { INTERRUPT_AT: 'between-0' })
+    await this.#expectFailure(project, result)
+    if (!project.hasData) Object.assign(project, { hasData: true, isDisturbed: true })
+  }
+
+  /** Installs the other release, or this one again. */
+  upgrade(project: Project, directory: string): Promise<void> {
+    this.machine.main = this.machine.main === MAIN ? otherRelease() : MAIN
+    return this.up(project, directory)
+  }
+
+  /** Gives a checkout its own port, as the error about a port in use advises. */
+  async override(project: Project, directory: string): Promise<void> {
+    project.files.ownPort = await freePort()
+    this.machine.write({ [`${project.name}/${OVERRIDE_FILE}`]: `port: ${project.files.ownPort}` })
+    await this.up(project, directory)
+  }
+
+  async waitEightDays(): Promise<void> {
+    for (const project of this.projects) {
+      if (project.running) await this.down(project, project.name)
+      Object.assign(project, { isAged: project.hasData, isDisturbed: true })
+    }
+    this.machine.days += 8
+  }
+
+  async produce(project: Project, directory: string): Promise<void> {
+    if (project.running === undefined) return
+    const value = `client-${project.name}-${project.written.length}`
+    const { exitCode, stderr } = await this.machine.run(
+      directory,
+      `produce orders ${value} --key ${value}`,
+    )
+    assert.deepEqual([exitCode, stderr], [0, ''])
+    project.written.push(value)
+    await query(portOf(project), `produce of-the-application ${value}`)
+  }
+
+  /** Writes a record that is a month old. */
+  async archive(project: Project): Promise<void> {
+    if (project.running?.branch !== 'keeping') return
+    const value = `old-${project.archived.length}`
+    const timestamp = Date.now() + (this.machine.days - 30) * DAY_MS
+    // A confirmed deletion may not have happened before retention was turned off again.
+    if (project.archived.length === 0) await this.#deleteArchive(project)
+    this.machine.write({ 'old.jsonl': JSON.stringify({ value, timestamp }) })
+    const line = `import archive old.jsonl -b ${portOf(project)}`
+    const { exitCode, stderr } = await this.machine.run('', line)
+    assert.equal(exitCode, 0, stderr)
+    project.archived.push(value)
+    project.isAged = true
+  }
+
+  async purge(project: Project, directory: string): Promise<void> {
+    const { exitCode, stderr } = await this.machine.run(directory, 'topics purge orders')
+    assert.equal(exitCode, project.running ? 0 : 1, stderr)
+    if (!project.running) return
+    Object.assign(project, { written: [], isDisturbed: true })
+    const names = [`localhost:${portOf(project)}`, this.machine.path(project.name)]
+    assert.ok(
+      names.every((name) => stderr.includes(name)),
+      `a deletion names its target: ${stderr}`,
+    )
+  }
+
+  /** Checks that exactly the expected brokers run, and that they have every record. */
+  async checkPromises(): Promise<void> {
+    for (const project of this.projects) {
+      const { name, running, written, archived } = project
+      const count = this.machine.brokerProcesses(name).length
+      assert.equal(count, running ? 1 : 0, `${name} has ${count} running brokers`)
+      if (!running) continue
+      assert.deepEqual((await valuesOf(portOf(project), 'orders')).filter(isFromClient), written)
+      if (archived.length > 0)
+        assert.deepEqual(await valuesOf(portOf(project), 'archive'), archived)
+    }
+  }
+
+  get #otherShell(): Record<string, string> {
+    return { XDG_STATE_HOME: this.machine.path('other-shell') }
+  }
+
+  #countRecords(): number {
+    const parent = this.machine.path('samsa')
+    const names = existsSync(parent) ? readdirSync(parent) : []
+    return names.filter((name) => existsSync(`${parent}/${name}/state.json`)).length
+  }
+
+  async #deleteArchive(project: Project): Promise<void> {
+    const { topics } = await query(portOf(project), 'topics')
+    if (topics.some(({ name }: { name: string }) => name === 'archive'))
+      await query(portOf(project), 'topics delete archive')
+  }
+
+  #write({ name, port, files }: Project): void {
+    this.machine.write(filesOf(name, port, files))
+    if (files.branch === 'fileless') rmSync(this.machine.path(`${name}/${FILE}`))
+  }
+
+  #isCurrent({ running, files }: Project): boolean {
+    return isDeepStrictEqual(running, { ...files, main: this.machine.main })
+  }
+
+  #started(project: Project, flags: string): void {
+    project.running = { ...structuredClone(project.files), main: this.machine.main }
+    project.hasData = true
+    const isKeeping = project.files.branch === 'keeping'
+    if (flags === ' --fresh') {
+      const empty = { written: [], archived: [], isAged: false, isDisturbed: false }
+      Object.assign(project, { ...empty, isKept: false })
+    } else if (flags !== '' && !isKeeping) Object.assign(project, { archived: [], isKept: false })
+    project.isKept ||= isKeeping
+  }
+
+  async #expectFailure(project: Project, result: Promise<Result>): Promise<void> {
+    const { exitCode, stderr } = await result
+    assert.equal(exitCode, 1, stderr)
+    if (project.running) project.running.isRestored = true
+  }
+
+  #mayExpire({ files, isKept, isAged }: Project): boolean {
+    return files.branch === 'expiring' && isKept && isAged
+  }
+
+  #mayBeRefused(project: Project): boolean {
+    const isFileless = project.files.branch === 'fileless'
+    return isFileless || this.#mayExpire(project) || this.#rivalOf(project) !== undefined
+  }
+
+  /** Checks that `up` has refused if it must, and only if it may. */
+  #isRefused(project: Project, result: Result, flags: string, isAnyShell = false): boolean {
+    const { exitCode, stderr } = result
+    const mentions = (...texts: string[]): true => {
+      assert.equal(exitCode, 1, `up must refuse, and mention ${texts}`)
+      for (const text of texts) assert.ok(stderr.includes(text), `${text} is missing: ${stderr}`)
+      return true
+    }
+    if (project.files.branch === 'fileless') return mentions(FILE, `samsa up ${CONFIRM}`)
+    const mayExpire = flags === '' && this.#mayExpire(project) && !this.#isCurrent(project)
+    const isExpiryReported = mayExpire && stderr.includes(CONFIRM)
+    const rival = this.#rivalOf(project)
+    if (rival !== undefined && !isExpiryReported) {
+      const owner = isAnyShell
+        ? 'in use'
+        : `in use by the project in ${this.machine.path(rival.name)}`
+      return mentions(owner, OVERRIDE_FILE)
+    }
+    if (mayExpire && project.archived.length > 0)
+      return mentions('archive', 'log.retention.ms', `samsa up ${CONFIRM}`)
+    if (isExpiryReported) return mentions('log.retention.ms')
+    assert.equal(exitCode, 0, stderr)
+    return false
+  }
+
+  #rivalOf(project: Project): Project | undefined {
+    return this.projects.find(
+      (each) => each !== project && each.running && portOf(each) === wantedPort(project),
+    )
+  }
+
+  async #compare(project: Project, reported: readonly SeedDifference[]): Promise<void> {
+    await using fresh = await startBroker({ project: this.machine.path(`${project.name}/${FILE}`) })
+    const [actual, expected] = [
+      await observe(portOf(project)),
+      await observe(Number(fresh.bootstrapServers.split(':')[1])),
+    ]
+    const differs = (key: string) => !isDeepStrictEqual(actual[key], expected[key])
+    for (const key of Object.keys({ ...actual, ...expected }).filter(differs)) {
+      const values = JSON.stringify([actual[key], expected[key]])
+      assert.ok(
+        reported.some((each) => each.name === key),
+        `${key} differs silently: ${values}`,
+      )
+    }
+    // Expired records remain until the next retention check.
+    for (const each of reported.filter(({ kind }) => kind !== 'expired')) {
+      assert.ok(differs(each.name), `false report: ${each.name} ${each.text}`)
+    }
+  }
+}
