@@ -12,7 +12,7 @@ import { apiName } from '../../../src/protocol/api-keys.js'
 import { FAST_FAILOVER_CONFIG } from '../../support/cluster/node-config.js'
 import { ProcessClock } from '../../support/process-clock.js'
 import { VirtualWorld } from '../../support/virtual-world.js'
-import { Variation } from './variation.js'
+import { Variation } from '../../support/variation.js'
 
 export const BROKER_IDS = [1, 2, 3]
 export const BOOTSTRAP = BROKER_IDS.map((id) => `node-${id}:9092`).join()

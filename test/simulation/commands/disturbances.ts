@@ -263,8 +263,7 @@ export const WRITE_FAULTS: Readonly<Record<string, Disturbance>> = {
   'Ctrl-C': (run) => {
     let remaining = run.cluster.random.int(4)
     run.intercept((api) => {
-      // Ctrl-C is a usual way to end the input of `samsa produce`.
-      if (api !== 'Produce' || remaining-- !== 0 || run.process!.args[0] === 'produce') return
+      if (api !== 'Produce' || remaining-- !== 0) return
       run.allowFailure(/interrupted/)
       run.process!.interrupt()
     })

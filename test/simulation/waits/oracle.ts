@@ -4,6 +4,7 @@ import { partitionName, type TopicPartition } from '../../../src/protocol/topic-
 import type { ClientProcess } from './client-process.js'
 import { partitionsOf } from './memberships.js'
 import type { Service } from './service.js'
+import { produceInTransaction } from './transactions.js'
 import type { World } from './world.js'
 
 /** The time without disturbances after which a wait times out. */
@@ -98,7 +99,9 @@ export class Oracle {
     const value = `${++this.#lastValue}:${partitionName(place)}@${logEndOffset}`
     this.world.note(`the test produces ${value}`)
     this.#written.push({ ...place, value, excused: new Set() })
-    await topic.produce({ partition, value })
+    if (!this.world.variation.chance(0.1)) return topic.produce({ partition, value })
+    this.world.seen.add('transaction')
+    await produceInTransaction(this.world, place, value)
   }
 
   excuse(service: Service, topic: string): void {

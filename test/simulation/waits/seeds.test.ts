@@ -5,7 +5,7 @@ import { simulateSuite } from './simulation.js'
 
 const EVENTS = [
   ...['distinct', 'shared', 'null', 'second'].map((each) => `${each} client id`),
-  ...['stall', 'reconnect', 'close', 'kill', 'seek', 'deliberate offsets'],
+  ...['stall', 'reconnect', 'close', 'kill', 'seek', 'deliberate offsets', 'transaction'],
   ...['JoinGroup', 'SyncGroup', 'OffsetFetch', 'Fetch'].map((api) => `reset before ${api}`),
   ...['success', 'warning', 'SkippedRecordsError', 'WaitTimeoutError'],
 ]
@@ -65,5 +65,5 @@ const FORMER_FAILURES = {
   "a consumer after assign() reconnects after a reset, with another group's client id": 800014,
 }
 for (const [name, seed] of Object.entries(FORMER_FAILURES)) {
-  t.test(name, (t) => t.resolves(simulateSuite(seed)))
+  t.test(name, (t) => t.resolves(simulateSuite(seed, false)))
 }

@@ -1,5 +1,6 @@
 // Generates test suites for an application of model consumers. `Oracle` checks each wait.
 import { commitOffsets } from '../../../src/client/group-offsets.js'
+import { Variation } from '../../support/variation.js'
 import { ClientProcess } from './client-process.js'
 import { partitionsOf } from './memberships.js'
 import type { ModelConsumer } from './model-consumer.js'
@@ -14,11 +15,16 @@ const STALLS_MS = [30, 300, 1500, SESSION_MS + 1000]
 const FREQUENT = /^(Fetch|OffsetCommit)$|Heartbeat/
 
 /**
+ * @param isVaried false disables the {@link Variation}
  * @returns the names of the behaviours and outcomes that occurred
  * @throws Error with the broken invariant and the last steps
  */
-export async function simulateSuite(seed: number): Promise<ReadonlySet<string>> {
-  return (await World.simulate(seed, (world) => new Suite(world).run())).seen
+export async function simulateSuite(seed: number, isVaried = true): Promise<ReadonlySet<string>> {
+  const { seen } = await World.simulate(seed, (world) => {
+    if (isVaried) world.variation = new Variation(seed)
+    return new Suite(world).run()
+  })
+  return seen
 }
 
 class Suite {

@@ -10,6 +10,7 @@ import { BrokerNode } from '../../../src/harness/nodes/broker-node.js'
 import { profileProperties } from '../../../src/harness/options/profiles.js'
 import { TestBroker } from '../../../src/harness/test-broker.js'
 import { ProcessClock } from '../../support/process-clock.js'
+import { Variation } from '../../support/variation.js'
 import { VirtualWorld } from '../../support/virtual-world.js'
 
 export const ADDRESS = { host: 'broker', port: 9092 }
@@ -27,6 +28,8 @@ const SETTINGS = {
   'controller.listener.names': 'CONTROLLER',
   'log.dirs': '/data',
   'offsets.topic.replication.factor': '1',
+  'transaction.state.log.replication.factor': '1',
+  'transaction.state.log.min.isr': '1',
   'group.consumer.session.timeout.ms': `${SESSION_MS}`,
   'group.consumer.min.session.timeout.ms': `${SESSION_MS}`,
   'group.consumer.heartbeat.interval.ms': '500',
@@ -45,6 +48,7 @@ class SlowPollClock extends ProcessClock {
 export class World extends VirtualWorld {
   override readonly random: Random
   broker!: TestBroker
+  variation = new Variation(undefined)
   /** The warnings of the test API. */
   readonly warnings: string[] = []
   /** The behaviours and outcomes that have occurred. */

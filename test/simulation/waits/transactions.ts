@@ -1,0 +1,36 @@
+import { ClusterClient } from '../../../src/client/cluster-client.js'
+import { sendBatches } from '../../../src/client/produce.js'
+import { seededRandom } from '../../../src/env/random.js'
+import { TransactionalProducer } from '../../../src/labs/client/transactional-producer.js'
+import { requireNone } from '../../../src/protocol/errors.js'
+import { buildBatch } from '../../../src/protocol/records/index.js'
+import type { TopicPartition } from '../../../src/protocol/topic-partition.js'
+import { ADDRESS, type World } from './world.js'
+
+const ID = 'test-producer'
+
+/** Commits one record in a transaction, so that a marker follows it. */
+export async function produceInTransaction(
+  world: World,
+  { topic, partition }: TopicPartition,
+  value: string,
+): Promise<void> {
+  const brokers = await ClusterClient.connect([ADDRESS], {
+    network: world.network.machine(ID),
+    clock: world.clock,
+    random: seededRandom(1),
+    clientId: ID,
+  })
+  const producer = await TransactionalProducer.create(brokers, ID)
+  const records = buildBatch({
+    ...producer.identify(topic, partition, 1),
+    transactional: true,
+    records: [{ key: null, value: Buffer.from(value), timestamp: Math.floor(world.clock.now()) }],
+  })
+  const leader = brokers.leader(topic, partition)
+  const options = { topic, transactionalId: ID }
+  const [response] = await sendBatches(leader, options, [{ index: partition, records }])
+  requireNone(response!.errorCode)
+  await producer.commit()
+  brokers.close()
+}
