@@ -11,8 +11,8 @@ import { ControllerServer } from '../../../src/node/controller-server.js'
 import { apiName } from '../../../src/protocol/api-keys.js'
 import { FAST_FAILOVER_CONFIG } from '../../support/cluster/node-config.js'
 import { ProcessClock } from '../../support/process-clock.js'
-import { VirtualWorld } from '../../support/virtual-world.js'
 import { Variation } from '../../support/variation.js'
+import { VirtualWorld } from '../../support/virtual-world.js'
 
 export const BROKER_IDS = [1, 2, 3]
 export const BOOTSTRAP = BROKER_IDS.map((id) => `node-${id}:9092`).join()

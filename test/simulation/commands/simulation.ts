@@ -1,7 +1,7 @@
+import { Variation } from '../../support/variation.js'
 import { CommandCluster } from './cluster.js'
 import { simulatePosition } from './positions.js'
 import { READ_COMMANDS, simulateRead } from './reads.js'
-import { Variation } from '../../support/variation.js'
 import { simulateWrite, WRITE_COMMANDS } from './writes.js'
 
 const COMMANDS = [...Object.keys(READ_COMMANDS), ...Object.keys(WRITE_COMMANDS)]

@@ -31,6 +31,7 @@ interface Written extends TopicPartition {
 export class Oracle {
   #written: Written[] = []
   #lastValue = 0
+  readonly #usesTransactions: boolean
   /** The services after assign() that were reconnecting when the topics were last recreated. */
   #disconnected: readonly Service[] = []
   /** The services after assign() that ran during that reset, and have the client id of another group. */
@@ -41,7 +42,9 @@ export class Oracle {
   constructor(
     private readonly world: World,
     private readonly services: readonly Service[],
-  ) {}
+  ) {
+    this.#usesTransactions = world.variation.chance(0.1)
+  }
 
   async beginTest(reset: TestOptions['reset'] & string): Promise<TestScope> {
     this.world.note(`TEST with reset ${reset}`)
@@ -99,7 +102,8 @@ export class Oracle {
     const value = `${++this.#lastValue}:${partitionName(place)}@${logEndOffset}`
     this.world.note(`the test produces ${value}`)
     this.#written.push({ ...place, value, excused: new Set() })
-    if (!this.world.variation.chance(0.1)) return topic.produce({ partition, value })
+    const isTransactional = this.#usesTransactions && this.world.variation.chance(0.3)
+    if (!isTransactional) return topic.produce({ partition, value })
     this.world.seen.add('transaction')
     await produceInTransaction(this.world, place, value)
   }
