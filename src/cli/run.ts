@@ -4,6 +4,7 @@ import { systemRandom } from '../env/random.js'
 import { systemClock } from '../env/time/clock.js'
 import { localControlOptions, projectControlOptions } from './commands/local/console.js'
 import type { CommandHost, Reports } from './context/command.js'
+import { type ClientProperties, isolationWarning } from './context/command-config.js'
 import { LazyConnections } from './context/connections.js'
 import { TargetGuard } from './context/target-guard.js'
 import { writeLines } from './context/write-lines.js'
@@ -106,7 +107,17 @@ async function runClientCommand(
   let local: Readonly<Record<string, string | undefined>> = {}
   const option = (name: string) => local[name] ?? parsed.value(name)
   const guard = new TargetGuard(host.notify, form.deletesData?.(parsed) ?? false)
-  const brokers = new LazyConnections(option, environment, { clock, network, random }, guard)
+  const checkConfig = (properties: ClientProperties): void => {
+    const warning = isolationWarning(properties, form, parsed)
+    if (warning !== undefined) host.notify(`warning: ${warning}`)
+  }
+  const brokers = new LazyConnections(
+    option,
+    environment,
+    { clock, network, random },
+    guard,
+    checkConfig,
+  )
   const integer = (option: string, max?: number) => parseInteger(option, parsed.value(option), max)
   try {
     const call = Object.assign(brokers, parsed, host, { integer })

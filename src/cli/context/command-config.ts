@@ -3,6 +3,7 @@ import { readNamedFile } from '../../env/disk/host-files.js'
 import { resolveConfigVariables } from '../../metadata/config/config-providers.js'
 import { parseProperties } from '../../protocol/java/properties.js'
 import { textOrLatin1 } from '../../util/text.js'
+import type { CommandSyntax, ParsedArguments } from '../parsing/parser.js'
 import { printError } from '../terminal/terminal.js'
 
 /** Kafka client settings, as in a `--command-config` file. */
@@ -19,4 +20,19 @@ export function readClientConfig(file: string): ClientProperties {
     const reason = code === 'ENOENT' ? 'no such file' : message
     throw new Error(`--command-config ${file}: ${reason}`, { cause: error })
   }
+}
+
+/** Reports an `isolation.level` that differs from the one with which a command reads records. */
+export function isolationWarning(
+  properties: ClientProperties,
+  { options = {} }: CommandSyntax,
+  { has }: ParsedArguments,
+): string | undefined {
+  const given = properties.get('isolation.level')?.trim().toLowerCase()
+  const used = has('uncommitted') ? 'read_uncommitted' : 'read_committed'
+  const readsRecords = 'on-corrupt' in options
+  if (!readsRecords || given === undefined || given === used) return undefined
+  const fact = `isolation.level in --command-config has no effect, and this command uses ${used}`
+  if (!('uncommitted' in options)) return fact
+  return `${fact}. To change that, ${has('uncommitted') ? 'omit' : 'add'} --uncommitted`
 }

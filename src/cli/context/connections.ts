@@ -41,6 +41,7 @@ export class LazyConnections implements Connections {
     readonly environment: Environment,
     private readonly client: ClientOverrides = {},
     private readonly guard?: TargetGuard,
+    private readonly onCommandConfig?: (properties: ClientProperties) => void,
   ) {}
 
   get api(): ControlClient {
@@ -108,6 +109,7 @@ export class LazyConnections implements Connections {
     const config = this.option('command-config')
     const { properties: given, ...overrides } = this.client
     const properties = config === undefined ? given : readClientConfig(config)
+    if (config !== undefined) this.onCommandConfig?.(properties!)
     const { bootstrap: text, broker } = await this.target(await this.#givenBootstrap(properties))
     const addresses = bootstrapAddresses(text)
     const { clock = systemClock, random = systemRandom } = overrides

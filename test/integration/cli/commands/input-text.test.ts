@@ -121,6 +121,17 @@ t.test('produce warns about input that it stores differently than a user may exp
   t.match(await samsa(['produce', 't', '--file', directory]), { exitCode: 1, stderr: /directory/ })
 })
 
+t.test('an isolation.level without effect is reported', async (t) => {
+  const topic = newTopic()
+  const config = ['--command-config', fileWith('isolation.level=read_uncommitted')]
+  t.equal((await samsa(['produce', topic, 'a', ...config])).stderr, '')
+  t.equal((await samsa(['export', topic, '--uncommitted', ...config])).stderr, '')
+  for (const command of [['export'], ['records'], ['consume', '--exit']]) {
+    const { stderr } = await samsa([...command, topic, ...config])
+    t.match(stderr, /warning: isolation.level .* add --uncommitted/)
+  }
+})
+
 t.test('Ctrl-C reports the produced lines while stdin is open', async (t) => {
   const topic = newTopic()
   const listeners: ((exitCode: number) => void)[] = []
