@@ -122,8 +122,10 @@ export function runCommand(args: readonly string[], bundle?: CompiledScript): vo
     isReady = true
   }
   void run(args, onReady, bundle)
-    .catch((error) => {
+    .catch(async (error) => {
       const exitCode = reportError(error, printStderr)
+      if (!isReady)
+        (await import('./discovery/start-failure.js')).writeStartFailure(error, process.env)
       // This comes last, because a kit stops the process when it has read the line.
       if (!isReady && isJsonStart(args)) print(errorLine(error))
       return exitCode

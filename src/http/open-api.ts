@@ -1,6 +1,6 @@
 import { isParameter, parameterName, type Route } from './route.js'
 import { JSON_TYPE } from './router.js'
-import { anything, object, type Schema, text } from './schema.js'
+import { anything, list, object, type Schema, text } from './schema.js'
 
 const STATUS_TEXTS = {
   400: 'The request is invalid',
@@ -24,6 +24,7 @@ const Failure = object({
     properties: {
       code: text('A machine-readable code: a Kafka error name, or a code specific to this API.'),
       message: text(),
+      advice: list(text(), 'The lines of the message that are remedies.'),
       saw: anything('The state that was observed when a wait timed out.'),
     },
     required: ['code', 'message'],

@@ -8,6 +8,7 @@ import type {
 } from '../env/net/http.js'
 import { yieldToEventLoop } from '../env/time/scheduler.js'
 import { ErrorCode, errorName, KafkaError } from '../protocol/errors.js'
+import { adviceOf } from '../util/error-message.js'
 import { exceedsValues } from '../util/json-size.js'
 import { isBytes } from '../util/realms.js'
 import { textOf } from '../util/text.js'
@@ -254,12 +255,15 @@ function asHttpError(error: unknown): HttpError | undefined {
   if (error instanceof HttpError) return error
   if (!(error instanceof KafkaError)) return undefined
   const status = NOT_FOUND_ERRORS.has(error.code) ? 404 : 409
-  return new HttpError(status, errorName(error.code), error.message)
+  return new HttpError(status, errorName(error.code), error.message, undefined, { cause: error })
 }
 
 function errorResponse(error: HttpError): HttpResponse {
   const { status, code, message, saw } = error
-  const body = JSON.stringify({ error: { code, message, ...(saw === undefined ? {} : { saw }) } })
+  const advice = adviceOf(error)
+  const body = JSON.stringify({
+    error: { code, message, saw, ...(advice.length > 0 && { advice }) },
+  })
   const result = response(status, JSON_TYPE, body)
   if (!(error instanceof MethodNotAllowed)) return result
   return { ...result, headers: { ...result.headers, allow: error.allowed.join(', ') } }

@@ -1,4 +1,32 @@
-/** Appends text to the first line of an error's message. Further lines are advice. */
+/** An error whose message also has these lines, after the problem. Each is a remedy that the user can copy. */
+interface Advised {
+  advice?: readonly string[]
+}
+
+/** Adds lines of advice to an error and to its message. */
+export function withAdvice<E extends Error>(error: E, ...advice: readonly string[]): E {
+  if (advice.length === 0) return error
+  error.message = [error.message, ...advice].join('\n')
+  return Object.assign(error, { advice: [...adviceOf(error), ...advice] })
+}
+
+/** Returns the advice of an error, or of the causes whose messages it repeats. */
+export function adviceOf(error: unknown): readonly string[] {
+  for (let each = error; each instanceof Error; each = each.cause) {
+    const { advice } = each as Advised
+    if (advice) return advice.filter((line) => (error as Error).message.includes(`\n${line}`))
+  }
+  return []
+}
+
+/** Returns the message of an error without its advice. */
+export function problemOf(error: unknown): string {
+  let problem = error instanceof Error ? error.message : String(error)
+  for (const line of adviceOf(error)) problem = problem.replace(`\n${line}`, '')
+  return problem
+}
+
+/** Appends text to the problem that an error states, before its advice. */
 export function addToMessage(error: Error, text: string): void {
-  error.message = error.message.replace(/$/m, () => text)
+  error.message = [problemOf(error) + text, ...adviceOf(error)].join('\n')
 }

@@ -89,7 +89,8 @@ export class ControlClient {
     }
     const json = JSON.parse(text)
     if (response.ok) return json
-    throw new ControlApiError(json.error.message, json.error.code)
+    const { message, code, advice } = json.error
+    throw Object.assign(new ControlApiError(message, code), { advice })
   }
 
   async #fetch(path: string, init: RequestInit): Promise<Response> {

@@ -57,6 +57,8 @@ export interface BrokerState {
   readonly workingDirectory?: string | undefined
   readonly project?: BrokerProject | undefined
   readonly differences?: readonly SeedDifference[]
+  /** The warnings of a background start that its launcher prints. */
+  readonly warnings?: readonly string[]
   readonly controlUrl: string | null
   /** The token from the project file. */
   readonly controlToken?: string | undefined

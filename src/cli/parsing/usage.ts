@@ -1,4 +1,5 @@
 import { nearestName } from '../../metadata/config/nearest-name.js'
+import { withAdvice } from '../../util/error-message.js'
 
 /** Maximum edit distance of a suggestion. Two swapped letters count as two edits. */
 const MAX_EDITS = 2
@@ -10,15 +11,17 @@ export class UsageError extends Error {
   constructor(
     private readonly reason: string,
     command = 'start',
+    private readonly remedies: readonly string[] = [],
   ) {
-    // Suggested commands follow on their own lines.
-    super(reason.replace(/(?=\.\nTo )|$/, ` (see '${`samsa ${command}`.trim()} --help')`))
+    const help = ` (see '${`samsa ${command}`.trim()} --help')`
+    super(remedies.length > 0 ? `${reason}${help}.` : `${reason}${help}`)
+    withAdvice(this, ...remedies)
     this.name = 'UsageError'
   }
 
   /** Returns the same error, referring to the help of another command. */
   forCommand(command: string): UsageError {
-    return new UsageError(this.reason, command)
+    return new UsageError(this.reason, command, this.remedies)
   }
 }
 

@@ -25,7 +25,6 @@ import { NODE_VARIABLE } from '../terminal/log.js'
 import type { StartArguments } from './options/arguments.js'
 import { startPlainController } from './plain-node.js'
 
-const READY = /^samsa is ready at (\S+),/
 const METADATA_TIMEOUT_MS = 5000
 const METADATA_POLL_MS = 5
 /** All brokers exit with this process, so replication would only cost time. */
@@ -68,7 +67,9 @@ export async function startBrokerProcesses(
     await controller.close()
   }
   const lines = await Promise.all(processes.map(({ firstLine }) => firstLine))
-  const addresses = lines.map((line) => READY.exec(line ?? '')?.[1])
+  const addresses = lines.map(
+    (line): string | undefined => line && JSON.parse(line).bootstrapServers,
+  )
   const failed = addresses.indexOf(undefined)
   if (failed !== -1) {
     await close()
@@ -133,6 +134,7 @@ function startBroker(
   settings.delete('log.dirs')
   const args = [
     'start',
+    '--json',
     '--exit-with-parent',
     '--no-console',
     '--no-project',

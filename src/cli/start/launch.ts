@@ -12,16 +12,13 @@ import {
   localAddressOf,
   logFileIn,
 } from '../discovery/broker-record.js'
+import { readStartFailure } from '../discovery/start-failure.js'
 import type { Started } from '../discovery/started.js'
 import { createStateDirectory } from '../discovery/state-directory.js'
 import type { Environment } from '../parsing/environment.js'
 import { printWarning } from '../terminal/terminal.js'
 
 const POLL_MS = 10
-/** A log line about a seed. It often asks for an action, so the user must see it without `samsa logs`. */
-const SEED_WARNING = / WARN: (.*) \{(?:"node":\d+,)?"seed":true\}$/gm
-/** The command's format for an error, with its indented lines of advice. */
-const ERROR = /^samsa: (?!warning: )(.*(?:\n {2}To .*)*)/m
 
 /**
  * Starts a background broker and resolves when it is ready. Until then, a stop signal also ends the broker.
@@ -47,22 +44,21 @@ export async function launch(
     [BACKGROUND_VARIABLE]: directory,
     [PARENT_VARIABLE]: `${process.pid}`,
   })
-  const readLog = (): string => disk.readFile(logFileIn(directory))?.toString('utf8') ?? ''
   while (child.exitCode === undefined) {
     const record = BrokerRecord.read(directory)
     if (record !== undefined && signalExitCode === undefined) {
       removeListener()
       child.release()
-      for (const [, warning] of readLog().matchAll(SEED_WARNING)) printWarning(warning!)
+      for (const warning of record.state.warnings ?? []) printWarning(warning)
       return record.state
     }
     await pause(systemClock, POLL_MS)
   }
-  const log = readLog()
+  const failure = readStartFailure(directory)
+  const log = disk.readFile(logFileIn(directory))?.toString('utf8').trim()
   disk.remove(directory)
   if (signalExitCode !== undefined) exitProcess(signalExitCode)
-  const error = ERROR.exec(log)?.[1]?.replaceAll('\n  ', '\n')
-  throw new Error(error ?? (log.trim() || 'the broker exited during startup'))
+  throw failure ?? new Error(log || 'the broker exited during startup')
 }
 
 /** Converts a published state for the startup message. */

@@ -44,6 +44,8 @@ const REPAIR_MS = 1000
 /** Writes the {@link BrokerRecord} of this process. */
 export class OwnRecord {
   readonly isBackground: boolean
+  /** The warnings that the launcher prints, because the log of a background broker is easily missed. */
+  readonly #warnings: string[] = []
   readonly #disk = new NodeDisk()
   #directory: string | undefined
   #lock: DiskLock | undefined
@@ -67,6 +69,12 @@ export class OwnRecord {
     this.#directory ??= createStateDirectory(this.#disk, randomUuid(systemRandom), this.environment)
     this.#lock ??= await this.#disk.lock(this.#directory)
     return this.#directory
+  }
+
+  /** Selects the warnings about seeds and about the start itself, which often ask for an action. */
+  addWarning({ seed, startup }: Readonly<Record<string, unknown>>, message: string): void {
+    if (this.isBackground && this.#published === undefined && (seed || startup))
+      this.#warnings.push(message)
   }
 
   stateOf(args: StartArguments, started: StartResult): BrokerState {
@@ -116,7 +124,7 @@ export class OwnRecord {
       await this.#removeCrashed(state)
       await this.open()
       if (hasProjectData(args)) [this.#data] = dataDirectoriesOf(state)
-      this.#write(state)
+      this.#write({ ...state, warnings: this.#warnings })
       if (this.#data !== undefined) void this.#repair()
     } catch (error) {
       // The state directory may be unwritable, as in a container. Explicit options still reach the broker.

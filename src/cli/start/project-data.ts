@@ -10,6 +10,7 @@ import { systemClock } from '../../env/time/clock.js'
 import { findControllerMismatch } from '../../harness/cluster/cluster-directory.js'
 import { METADATA_TOPIC } from '../../protocol/metadata-topic.js'
 import { META_PROPERTIES_FILE } from '../../storage/file-names.js'
+import { withAdvice } from '../../util/error-message.js'
 import { counted, listed } from '../../util/format.js'
 import {
   DEFAULT_CLUSTER_DIR,
@@ -57,7 +58,7 @@ export function prepareProjectData(args: StartArguments, logger: Logger): void {
   )
   if (hidden.length === 0) return
   logger.warn(
-    { seed: true },
+    { startup: true },
     `The data directory ${path} contains ${listed(hidden.map((file) => relative(path, file)))}, and its .gitignore hides all files from git. Move the project's files out of it`,
   )
 }
@@ -78,7 +79,7 @@ function reportEarlierData({ directory, project }: StartArguments, logger: Logge
       ? 'a single broker and a cluster have separate data directories'
       : 'the key directory has changed'
   logger.warn(
-    { seed: true },
+    { startup: true },
     `The earlier data stays in ${listed(earlier)}, and is not used: ${reason}`,
   )
 }
@@ -99,14 +100,15 @@ export function markProjectData(args: StartArguments, logger: Logger): void {
 export function requireSameNodes(args: StartArguments): void {
   const path = dataDirectoryOf(args)
   const names = namesIn(path)
-  const advice = '\nTo set the data aside and load the seed again, run: samsa up --fresh'
+  const advice = 'To set the data aside and load the seed again, run: samsa up --fresh'
   if (args.brokers !== undefined && names.includes(META_PROPERTIES_FILE)) {
-    throw new Error(
-      `${path} holds the data of a single broker. Remove the key brokers to use it.${advice}`,
+    throw withAdvice(
+      new Error(`${path} holds the data of a single broker. Remove the key brokers to use it.`),
+      advice,
     )
   }
   const mismatch = args.brokers && findControllerMismatch(path, args.controllers ?? 1)
-  if (mismatch) throw new Error(`${mismatch}${advice}`)
+  if (mismatch) throw withAdvice(new Error(mismatch), advice)
   const ids = names.flatMap((name) => /^broker-(\d+)$/.exec(name)?.[1] ?? []).map(Number)
   const isPartition = (name: string): boolean =>
     /-\d+$/.test(name) && !name.startsWith(METADATA_TOPIC)
@@ -115,8 +117,11 @@ export function requireSameNodes(args: StartArguments): void {
     (id >= args.brokers && namesIn(`${path}/broker-${id}`).some(isPartition))
   if (names.includes(META_PROPERTIES_FILE) || !ids.some(isLeftOut)) return
   const stored = Math.max(...ids) + 1
-  throw new Error(
-    `${path} holds the data of a cluster with ${counted(stored, 'broker')}. Set "brokers: ${stored}" to use it.${advice}`,
+  throw withAdvice(
+    new Error(
+      `${path} holds the data of a cluster with ${counted(stored, 'broker')}. Set "brokers: ${stored}" to use it.`,
+    ),
+    advice,
   )
 }
 
@@ -137,10 +142,16 @@ export function requireOnlyData(path: string, { directory, digests }: BrokerProj
   const advice = 'Set the key directory to a path that holds only data'
   const own = [...Object.keys(digests), directory].find((each) => contains(path, each))
   if (own !== undefined)
-    throw new Error(`--fresh cannot rename ${path}, because it contains ${own}. ${advice}`)
+    throw withAdvice(
+      new Error(`--fresh cannot rename ${path}, because it contains ${own}. `),
+      advice,
+    )
   const ownNames = [META_PROPERTIES_FILE, `${METADATA_TOPIC}-0`]
   if (!names.some((name) => ownNames.includes(name) || NODE_DIRECTORY.test(name))) {
-    throw new Error(`--fresh cannot rename ${path}, because it is not a data directory. ${advice}`)
+    throw withAdvice(
+      new Error(`--fresh cannot rename ${path}, because it is not a data directory. `),
+      advice,
+    )
   }
   const foreign = foreignEntries(path)
   if (foreign.length === 0) return
@@ -152,11 +163,17 @@ export function requireOnlyData(path: string, { directory, digests }: BrokerProj
 function requireRenamable(path: string): void {
   const parent = dirname(path)
   const advice =
-    '\nTo start without the data, run samsa down, move everything out of that directory, and run samsa up'
+    'To start without the data, run samsa down, move everything out of that directory, and run samsa up'
   if (mountPoints().includes(`${realPath(parent)}/${basename(path)}`))
-    throw new Error(`--fresh cannot rename ${path}, because it is a mount point.${advice}`)
+    throw withAdvice(
+      new Error(`--fresh cannot rename ${path}, because it is a mount point.`),
+      advice,
+    )
   if (writeDenial(parent) !== undefined)
-    throw new Error(`--fresh cannot rename ${path}, because ${parent} is not writable.${advice}`)
+    throw withAdvice(
+      new Error(`--fresh cannot rename ${path}, because ${parent} is not writable.`),
+      advice,
+    )
 }
 
 function contains(directory: string, path: string): boolean {

@@ -15,6 +15,12 @@ import { systemClock } from '../../env/time/clock.js'
 import { isExplored, joinExploration } from '../../explore/trial/join.js'
 import type { CliNodeOptions } from '../../harness/nodes/broker-parts.js'
 import type { BrokerSecurity } from '../../harness/nodes/security/broker-security.js'
+import {
+  OPTION_NAMES,
+  type OptionName,
+  START_OPTIONS,
+  type StartOption,
+} from '../../harness/options/option-table.js'
 import { isStrict } from '../../harness/options/profiles.js'
 import type { BrokerOptions, ClusterOptions } from '../../harness/options/start-options.js'
 import type { LoadedSeed } from '../../harness/seed/loaded-seed.js'
@@ -79,7 +85,9 @@ export async function start(given: StartArguments, onStarted: () => void): Promi
   if (record.isBackground) await record.open()
   const level = args.logLevel ?? (isStderrTerminal() ? 'warn' : 'info')
   const format = record.isBackground ? 'text' : foregroundLogFormat(args)
-  const baseLogger = createLogger(level, format)
+  const baseLogger = createLogger(level, format, undefined, (fields, message) =>
+    record.addWarning(fields, message),
+  )
   const { [NODE_VARIABLE]: node } = process.env
   const logger = node === undefined ? baseLogger : withFields(baseLogger, { node: Number(node) })
   let fail: (exitCode: number) => void = () => {}
@@ -169,7 +177,7 @@ async function publish(
   const exposure = describeExposure(state.exposure)
   // The user of a foreground start without a file has just asked for such a listener.
   const isUnexpected = isProject || record.isBackground || args.dockerPort !== undefined
-  if (exposure && isUnexpected && !args.container) logger.warn({ seed: true }, exposure)
+  if (exposure && isUnexpected && !args.container) logger.warn({ startup: true }, exposure)
   markProjectData(args, logger)
   await record.publish(state, args)
   if (comparison !== undefined) void record.refresh(compare, logger)
@@ -180,7 +188,8 @@ export const completeArguments = (given: StartArguments): Promise<StartArguments
   withRelease(given.container ? withContainerOptions(given) : given)
 
 function foregroundLogFormat({ json }: StartArguments): LogFormat {
-  if (json) return 'labelled'
+  // The nodes of a multi-process cluster log as their parent does.
+  if (json && process.env[NODE_VARIABLE] === undefined) return 'labelled'
   return isStderrTerminal() ? 'coloured' : 'json'
 }
 
@@ -434,21 +443,13 @@ async function startTestBroker(
 
 /** Selects the options that both a test broker and a cluster take. */
 function commonOptions(args: StartArguments): BrokerOptions {
-  const { profile, clock, asVersion, failOnWarnings, acls, journal, memoryBytes } = args
-  const { controlPort, controlToken, consolePort, schemaRegistryPort } = args
+  const { controlPort, controlToken, schemaRegistryPort } = args
+  const passed = OPTION_NAMES.filter((name) => START_OPTIONS[name].use !== 'command')
   return {
-    profile,
-    clock,
-    asVersion,
-    failOnWarnings,
-    acls,
-    journal,
-    memoryBytes,
-    consolePort,
+    ...Object.fromEntries(passed.map((name) => [name, args[name as keyof StartArguments]])),
     seed: args.seeds,
     ...(schemaRegistryPort !== undefined && { schemaRegistry: { port: schemaRegistryPort } }),
     ...(controlPort !== undefined && {
-      controlPort,
       controlToken: resolveControlToken(controlToken, process.env),
     }),
   }
@@ -469,8 +470,10 @@ function interceptsClients({ profile, asVersion }: StartArguments): boolean {
 
 /** Tests whether all test features are disabled. */
 function isPlain(args: StartArguments): boolean {
-  const { controlPort, clock, faults, acls, journal } = args
-  if (acls !== undefined || journal !== undefined) return false
-  if (args.failOnWarnings) return false
-  return controlPort === undefined && clock !== 'virtual' && faults.length === 0
+  const needsTestBroker = (name: OptionName): boolean => {
+    const { use, inactive }: StartOption = START_OPTIONS[name]
+    const value = args[name as keyof StartArguments]
+    return use === 'test' && value !== undefined && value !== (inactive ?? false)
+  }
+  return args.faults.length === 0 && !OPTION_NAMES.some(needsTestBroker)
 }

@@ -19,19 +19,26 @@ export type LogFormat = 'json' | 'text' | 'coloured' | 'labelled'
  * Creates a pino logger. It uses no transport and writes synchronously, so no line is lost at exit.
  *
  * @param write receives each line; by default it goes to stderr
+ * @param onWarning also receives each warning that is written as text
  */
 export function createLogger(
   level: LogLevel,
   format: LogFormat,
   write: (line: string) => void = writeToStderr,
+  onWarning?: (fields: Readonly<Record<string, unknown>>, message: string) => void,
 ): Logger {
   const label = format === 'labelled' ? 'samsa ' : ''
+  const writeText = (json: string): void => {
+    const entry: Entry = JSON.parse(json)
+    if (entry.level === pino.levels.values.warn) onWarning?.(entry.fields ?? {}, entry.msg)
+    write(label + textLine(entry, format === 'coloured'))
+  }
   const logger =
     format === 'json'
       ? pino({ level: 'debug', base: null, serializers: { err: serializeError } }, { write })
       : pino(
           { level: 'debug', base: null, nestedKey: 'fields', serializers: { err: inspectError } },
-          { write: (json) => write(label + textLine(JSON.parse(json), format === 'coloured')) },
+          { write: writeText },
         )
   const threshold = { level: level === 'silent' ? 'OFF' : (level.toUpperCase() as Log4jLevel) }
   return new AdjustableLogger(logger, threshold)

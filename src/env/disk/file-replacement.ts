@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import fs from 'node:fs'
 import { dirname, join } from 'node:path'
-import { addToMessage } from '../../util/error-message.js'
+import { addToMessage, withAdvice } from '../../util/error-message.js'
 import { type FileWriter, isDescriptorPath, OWNER_ONLY } from './host-files.js'
 
 const UNWRITABLE_CODES: readonly unknown[] = ['EACCES', 'EPERM', 'EROFS']
@@ -54,7 +54,7 @@ export class FileReplacement implements FileWriter {
     } catch (error) {
       const failure = error as NodeJS.ErrnoException
       if (failure.code === 'ENOSPC') {
-        failure.message += '\nTo replace the file, free space for both versions, or delete it first'
+        withAdvice(failure, 'To replace the file, free space for both versions, or delete it first')
       }
       throw error
     }

@@ -2,16 +2,15 @@ import { validationError } from '../../http/schema.js'
 import { findConflict } from './conflicts.js'
 import { checkControlToken } from './control-token.js'
 import type { Isolation, LinkOptions } from './link-options.js'
-import { OPTION_SCHEMAS } from './option-schemas.js'
+import { OPTION_NAMES, START_OPTIONS } from './option-table.js'
 import { checkSecurity } from './security-options.js'
 import type { BrokerOptions, ClusterOptions } from './start-options.js'
 import { CLUSTER_KEYS, DEFAULT_BROKERS, type StartOptions } from './start-options.js'
 
-const DATA_OPTIONS = Object.keys(OPTION_SCHEMAS) as (keyof StartOptions)[]
 const NODE_API_OPTIONS = ['project', 'seed', 'logger']
-const CLUSTER = [...DATA_OPTIONS, ...NODE_API_OPTIONS]
+const CLUSTER = [...OPTION_NAMES, ...NODE_API_OPTIONS]
 const BROKER = [
-  ...DATA_OPTIONS.filter((name) => !CLUSTER_KEYS.includes(name)),
+  ...OPTION_NAMES.filter((name) => !CLUSTER_KEYS.includes(name)),
   ...NODE_API_OPTIONS,
   'onFailure',
 ]
@@ -36,7 +35,7 @@ export function optionWarnings(options: StartOptions): readonly string[] {
   const { controlPort, consolePort } = options
   const plain = withIntegerLimits(options)
   return [
-    ...DATA_OPTIONS.map((name) => schemaError(plain, name)),
+    ...OPTION_NAMES.map((name) => schemaError(plain, name)),
     // The control port satisfies a request for any free port, or for itself.
     consolePort === 0 || consolePort === controlPort
       ? undefined
@@ -61,7 +60,7 @@ function withIntegerLimits(options: StartOptions): StartOptions {
 
 function schemaError(options: StartOptions, name: keyof StartOptions): string | undefined {
   const value = options[name]
-  return value === undefined ? undefined : validationError(OPTION_SCHEMAS[name], value, name)
+  return value === undefined ? undefined : validationError(START_OPTIONS[name].schema, value, name)
 }
 
 /** Validates the options of `degrade`. @throws TypeError */

@@ -8,7 +8,7 @@ import {
   object,
   text,
 } from '../../http/schema.js'
-import { OPTION_SCHEMAS } from '../options/option-schemas.js'
+import { OPTION_NAMES, START_OPTIONS } from '../options/option-table.js'
 import { SeedModel } from '../seed/seed-model.js'
 
 /** Also accepts null for each field, which is the value of a YAML key whose entries are commented out. */
@@ -27,7 +27,7 @@ export const PROJECT_SCHEMA = {
   $schema: 'http://json-schema.org/draft-07/schema#',
   title: 'samsa.config.yaml',
   ...sections({
-    ...OPTION_SCHEMAS,
+    ...Object.fromEntries(OPTION_NAMES.map((name) => [name, START_OPTIONS[name].schema])),
     dockerPort: integer(
       'The port at which local containers connect to host.docker.internal. It listens on all interfaces. Tests ignore it.',
       0,

@@ -1,4 +1,5 @@
 import { framed } from '../../schema-registry/decoding/framing.js'
+import { withAdvice } from '../../util/error-message.js'
 import { SizeLimitError, textChunks } from '../../util/text.js'
 import { jsonItems, jsonRowParser } from '../json/json-lines.js'
 import { arrayReadings, describeLayout, detectLayout, type Layout } from '../layout/layout.js'
@@ -80,13 +81,13 @@ export function recordFile(
       for await (const chunk of chunks) yield withWarnings(chunk, warnings.values())
     } catch (error) {
       if (error instanceof SizeLimitError)
-        throw withAdvice(await explainLimit(error, content, options), adviceFor)
+        throw withReadings(await explainLimit(error, content, options), adviceFor)
       if (lateHeader !== undefined && error instanceof TypeError) {
         const problem = `${error.message}; ${lateHeader.problem}`
-        throw withAdvice(new ReadingError(problem, lateHeader.readings), adviceFor)
+        throw withReadings(new ReadingError(problem, lateHeader.readings), adviceFor)
       }
       const isGuess = error instanceof MaybeEventsError && options.rows === undefined
-      throw withAdvice(isGuess ? new ReadingError(error.message, [AS_EVENTS]) : error, adviceFor)
+      throw withReadings(isGuess ? new ReadingError(error.message, [AS_EVENTS]) : error, adviceFor)
     }
   }
 }
@@ -109,11 +110,11 @@ async function explainLimit(
   return new TypeError(problem, { cause: error })
 }
 
-function withAdvice(error: unknown, adviceFor: (reading: Reading) => string): unknown {
+function withReadings(error: unknown, adviceFor: (reading: Reading) => string): unknown {
   if (!(error instanceof ReadingError)) return error
   const advice = error.readings.map(adviceFor)
-  error.message = [`${error.problem}.`, ...advice].join(advice.length > 1 ? '\n' : ' ')
-  return error
+  error.message = advice.length === 1 ? `${error.problem}. ${advice[0]}` : `${error.problem}.`
+  return advice.length > 1 ? withAdvice(error, ...advice) : error
 }
 
 function withWarnings(chunk: SourceRecord[], warnings: Iterable<string>): SourceRecord[] {

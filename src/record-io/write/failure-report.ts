@@ -1,4 +1,5 @@
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import { addToMessage, withAdvice } from '../../util/error-message.js'
 
 /** After any other error, the batch may have been appended. */
 const REJECTIONS: readonly ErrorCode[] = [
@@ -37,8 +38,8 @@ export interface FailedWrite {
     | undefined
 }
 
-/** Returns the text to append to the error. The terminal prints lines that start with "To" as advice. */
-export function failureReport(failure: FailedWrite): string {
+/** Adds the written records to the error of a write, with advice on how to continue. */
+export function addFailureReport(error: Error, failure: FailedWrite): void {
   const { amount, written, unknown } = failure
   const facts = [` (${amount} records were written before the failure).`]
   if (written.length > 0) facts.push(`Written: the records for ${written.join('; ')}.`)
@@ -47,7 +48,8 @@ export function failureReport(failure: FailedWrite): string {
       `Check the end of ${unknown.target} first: the batch that ends with ${unknown.lastPlace} may also have been written.`,
     )
   }
-  return [facts.join(' '), ...adviceFor(failure)].join('\n')
+  addToMessage(error, facts.join(' '))
+  withAdvice(error, ...adviceFor(failure))
 }
 
 function adviceFor({ written, resume, unknown }: FailedWrite): string[] {

@@ -274,7 +274,7 @@ export class RecordImport {
       await steps()
     } catch (error) {
       if (error instanceof Error && this.#progress !== undefined) {
-        error.message += this.#progress.describeFailure(error, this.count, advise)
+        this.#progress.addTo(error, this.count, advise)
       }
       throw error
     }

@@ -1,5 +1,5 @@
 import type { SourceRecord } from '../read/record-source.js'
-import { failureReport, isRejection } from './failure-report.js'
+import { addFailureReport, isRejection } from './failure-report.js'
 
 /** The input's name, and for each target `/TOPIC:PARTITIONS:ID` with a list of `,ROUTE=POSITION`. */
 const TOKEN = /^[\w.-]+(\/[\w.-]+:\d+(:[\w-]+)?(,\d+(:\d+)?=\d+)+)*$/
@@ -118,14 +118,14 @@ export class WriteProgress {
   }
 
   /**
-   * Returns the text to append to an error. It is empty if certainly nothing was written.
+   * Adds the progress to an error, unless certainly nothing was written.
    *
    * @param count the number of records in the input
    */
-  describeFailure(error: Error, count: number, advise: ResumeAdvice | undefined): string {
+  addTo(error: Error, count: number, advise: ResumeAdvice | undefined): void {
     const unknown = isRejection(error) ? undefined : this.#inFlight
-    if (this.written === 0 && unknown === undefined) return ''
-    return failureReport({
+    if (this.written === 0 && unknown === undefined) return
+    addFailureReport(error, {
       amount: `${this.written} of ${count}`,
       written: [...this.#last.values()],
       resume: advise?.(this.#token()),

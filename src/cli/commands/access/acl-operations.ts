@@ -9,6 +9,7 @@ import type { RequestClient } from '../../../client/node-client.js'
 import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
 import { type AclEnum, aclCode, aclName } from '../../../security/acl/acl-codes.js'
 import { CLUSTER_NAME } from '../../../security/authorizer.js'
+import { withAdvice } from '../../../util/error-message.js'
 import { counted } from '../../../util/format.js'
 import type { CommandContext, CommandOutput } from '../../context/command.js'
 import { UsageError, withUsageErrors } from '../../parsing/usage.js'
@@ -74,9 +75,9 @@ async function withAuthorizer<T>(
   } catch (error) {
     if (!(error instanceof KafkaError) || error.code !== ErrorCode.SECURITY_DISABLED) throw error
     const settings = `--set authorizer.class.name=${AUTHORIZER} --set super.users=User:ANONYMOUS`
-    throw new Error(
-      `ACLs are disabled, because the broker has no authorizer.\nTo enable them, restart it with these settings, and replace ANONYMOUS if you authenticate: ${settings}`,
-      { cause: error },
+    throw withAdvice(
+      new Error('ACLs are disabled, because the broker has no authorizer.', { cause: error }),
+      `To enable them, restart it with these settings, and replace ANONYMOUS if you authenticate: ${settings}`,
     )
   }
 }

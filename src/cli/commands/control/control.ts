@@ -72,7 +72,12 @@ export const brokerControlCommands: readonly CommandForm[] = [
         const isUnspecified = !hasControlUrl(call.value('control'), call.environment)
         if (!(error instanceof UsageError && isUnspecified && findProject())) throw error
         throw new UsageError(
-          'this command needs a running broker whose project file has the key controlPort.\nTo apply edited files, run: samsa up\nTo restart the broker, run: samsa down && samsa up',
+          'this command needs a running broker whose project file has the key controlPort',
+          undefined,
+          [
+            'To apply edited files, run: samsa up',
+            'To restart the broker, run: samsa down && samsa up',
+          ],
         )
       }
     },

@@ -69,9 +69,9 @@ async function readSeedFile(given: string, { value }: CommandContext): Promise<S
     control ? [shellOption('--control', control)] : [],
   )
   if (!isSeedFile(file)) {
-    throw new UsageError(
-      `${file}: ${SEED_NAME_RULE}.\nTo load it as a data file, run: ${alternative}`,
-    )
+    throw new UsageError(`${file}: ${SEED_NAME_RULE}`, undefined, [
+      `To load it as a data file, run: ${alternative}`,
+    ])
   }
   const content =
     given === '-'

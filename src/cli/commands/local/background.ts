@@ -1,6 +1,7 @@
 import { currentDirectory } from '../../../env/disk/absolute-path.js'
 import { NodeDisk } from '../../../env/disk/node-disk.js'
 import { pause, systemClock } from '../../../env/time/clock.js'
+import { withAdvice } from '../../../util/error-message.js'
 import type { CommandContext, CommandForm, CommandOutput } from '../../context/command.js'
 import { type BrokerRecord, localAddressOf } from '../../discovery/broker-record.js'
 import {
@@ -109,8 +110,11 @@ async function stop(call: CommandContext): Promise<CommandOutput> {
   const { addresses, workingDirectory } = broker.state
   const other = call.args.length === 0 ? otherOwnerOf(broker.state) : undefined
   if (other !== undefined) {
-    throw new Error(
-      `this project has no background broker, and ${addresses} belongs to ${other.text}.\nTo stop that broker, run: samsa stop ${broker.clientPorts[0]}`,
+    throw withAdvice(
+      new Error(
+        `this project has no background broker, and ${addresses} belongs to ${other.text}.`,
+      ),
+      `To stop that broker, run: samsa stop ${broker.clientPorts[0]}`,
     )
   }
   const isRunning = await broker.stop()

@@ -1,6 +1,7 @@
 import { resolve } from 'node:path'
 import { DiskError } from '../../../env/disk/disk.js'
 import { NodeDisk } from '../../../env/disk/node-disk.js'
+import { withAdvice } from '../../../util/error-message.js'
 import { dataDirectoriesOf } from '../../discovery/broker-record.js'
 import { findLockedDirectory } from '../../discovery/data-directory.js'
 import { runningBrokers } from '../../discovery/local-brokers.js'
@@ -22,12 +23,10 @@ export async function requireNoUnknownBroker(
   )
   if (other !== undefined) {
     const { state, clientPorts } = other
-    const advice = state.isBackground
-      ? `\nTo stop it, run: samsa stop ${clientPorts[0]}`
-      : ` Stop it where it runs (process ${state.pid})`
-    throw new Error(
-      `${data} is in use by the broker at ${state.addresses}, which belongs to ${ownerOf(state)!.text}.${advice}`,
-    )
+    const problem = `${data} is in use by the broker at ${state.addresses}, which belongs to ${ownerOf(state)!.text}.`
+    if (!state.isBackground)
+      throw new Error(`${problem} Stop it where it runs (process ${state.pid})`)
+    throw withAdvice(new Error(problem), `To stop it, run: samsa stop ${clientPorts[0]}`)
   }
   try {
     const lock = await new NodeDisk().lock(locked)

@@ -6,7 +6,7 @@ import type { PartitionPosition } from '../../../client/consumer/partition-posit
 import { TopicConsumer } from '../../../client/consumer/topic-consumer.js'
 import type { TopicReader } from '../../../client/consumer/topic-reader.js'
 import { EARLIEST, LATEST } from '../../../client/list-offsets.js'
-import { addToMessage } from '../../../util/error-message.js'
+import { addToMessage, withAdvice } from '../../../util/error-message.js'
 import { counted } from '../../../util/format.js'
 import { samsaCommand, shellOption } from '../../../util/shell-quote.js'
 import type { CommandContext } from '../../context/command.js'
@@ -156,7 +156,7 @@ export class GroupConsumer {
         .filter(({ isUncommitted }) => isUncommitted)
         .map((position) => this.#commitAdvice(position))
       const problem = `Offset commit failed: ${(cause as Error).message}, so group ${this.#groupId} may receive printed records again`
-      throw new Error([problem, ...advice].join('\n'), { cause })
+      throw withAdvice(new Error(problem, { cause }), ...advice)
     }
   }
 

@@ -1,6 +1,7 @@
 import { Admin } from '../../../admin/admin.js'
 import { IdempotentProducer } from '../../../record-io/write/idempotent-producer.js'
 import type { SendBatch } from '../../../record-io/write/record-import.js'
+import { withAdvice } from '../../../util/error-message.js'
 import type { CommandContext } from '../../context/command.js'
 import { WriteWatch } from './write-watch.js'
 
@@ -35,8 +36,9 @@ export async function guardedWrite(
   }
   await watch.finish()
   if (losses.length === 0) return
-  throw new Error(
-    `${losses.join('; ')}\nTo write every record exactly once, repeat the command for an empty topic, without --resume`,
+  throw withAdvice(
+    new Error(losses.join('; ')),
+    'To write every record exactly once, repeat the command for an empty topic, without --resume',
   )
 }
 

@@ -1,5 +1,5 @@
 import { deflateRawSync, inflateRawSync } from 'node:zlib'
-import { failureReport, isRejection } from '../../../record-io/write/failure-report.js'
+import { addFailureReport, isRejection } from '../../../record-io/write/failure-report.js'
 import { resumeCommand } from '../../../record-io/write/import-command.js'
 import { UsageError } from '../../parsing/usage.js'
 
@@ -84,12 +84,12 @@ export class ProducedLines {
     while (this.#later.delete(this.#prefix)) this.#prefix++
   }
 
-  /** Returns the text to append to an error. It is empty if certainly nothing was written. */
-  describeFailure(error: Error): string {
+  /** Adds the progress to an error, unless certainly nothing was written. */
+  addTo(error: Error): void {
     const unknown = isRejection(error) ? undefined : this.#inFlight
-    if (this.count === 0 && unknown === undefined) return ''
+    if (this.count === 0 && unknown === undefined) return
     const place = (line: number): string => `${this.unit} ${line + 1}`
-    return failureReport({
+    addFailureReport(error, {
       amount: `${this.count} of the`,
       written: [...this.#last].map(([target, line]) => `${target} up to ${place(line)}`),
       resume: resumeCommand(this.#token([])),

@@ -83,7 +83,7 @@ class ReportingProducer {
       await this.#unlessAbandoned(send)
     } catch (error) {
       if (!(error instanceof Error)) throw error
-      if (operations instanceof KafkaOperations) error.message += written.describeFailure(error)
+      if (operations instanceof KafkaOperations) written.addTo(error)
       else if (written.count > 0) addToMessage(error, `; before this request, ${written.summary}`)
       throw error
     }
@@ -257,8 +257,7 @@ async function* reportingInput(
     if (!(error instanceof Error)) throw error
     const isInterrupted = error instanceof InterruptedError
     const isTyped = isStdinTerminal() && !call.has('file')
-    if (isInterrupted && !isTyped && written.count > 0)
-      error.message += written.describeFailure(error)
+    if (isInterrupted && !isTyped && written.count > 0) written.addTo(error)
     else if (isInterrupted || written.count > 0) addToMessage(error, `; ${written.summary}`)
     throw error
   } finally {

@@ -14,6 +14,7 @@ import { TopicReader } from '../../../client/consumer/topic-reader.js'
 import { EARLIEST, LATEST, type Offsets, offsetIn } from '../../../client/list-offsets.js'
 import { waitForMarkers } from '../../../observe/inspect/transactions.js'
 import { KafkaError } from '../../../protocol/errors.js'
+import { withAdvice } from '../../../util/error-message.js'
 import type { CommandContext } from '../../context/command.js'
 import { UsageError } from '../../parsing/usage.js'
 import { type RecordRange, timesOf } from './record-range.js'
@@ -64,8 +65,12 @@ function damagePolicy(call: CommandContext, { warn, onCorrupt = 'fail' }: ReadRe
   return (damage) => {
     const isReadable = damage.kind === 'corrupt'
     if (action === 'fail') {
-      const reading = isReadable ? '\nTo read them as they are, add --on-corrupt read' : ''
-      throw damageError(damage, `\nTo omit these records, add --on-corrupt skip${reading}`)
+      const reading = isReadable ? ['To read them as they are, add --on-corrupt read'] : []
+      throw withAdvice(
+        damageError(damage, ''),
+        'To omit these records, add --on-corrupt skip',
+        ...reading,
+      )
     }
     if (action === 'read' && isReadable) {
       warn(`${damageText(damage)}, so its records may be damaged`)

@@ -1,8 +1,14 @@
 import { MAX_PORT } from '../../../env/net/address-text.js'
 import { findConflict } from '../../../harness/options/conflicts.js'
+import {
+  OPTION_NAMES,
+  type OptionName,
+  START_OPTIONS,
+} from '../../../harness/options/option-table.js'
 import { DEFAULT_PORT } from '../../discovery/default-address.js'
 import { UsageError } from '../../parsing/usage.js'
 import type { StartArguments } from './arguments.js'
+import { flagNameOf } from './declared-flags.js'
 
 type Option = keyof StartArguments
 
@@ -19,11 +25,6 @@ const NAMES: Readonly<Partial<Record<Option, string>>> = {
   schemaRegistryPort: '--schema-registry',
   seeds: '--seed or the key seed',
   faults: '--fault',
-  controllers: 'the key controllers',
-  racks: 'the key racks',
-  acls: 'the key acls',
-  journal: 'the key journal',
-  memoryBytes: 'the key memoryBytes',
 }
 
 /** Options that have no effect without another option. */
@@ -46,22 +47,12 @@ const SINGLE_NODE: readonly Option[] = [
 /** Options that share state between brokers, and so need them in one process. */
 const SINGLE_PROCESS: readonly Option[] = [
   'brokerPorts',
-  'controlPort',
-  'consolePort',
   'faults',
-  'failOnWarnings',
-  'clock',
   'seeds',
-  'schemaRegistryPort',
-  'tls',
-  'users',
   'usersFile',
-  'iamUsers',
-  'controllers',
-  'racks',
-  'acls',
-  'journal',
-  'memoryBytes',
+  ...OPTION_NAMES.filter((name) => !START_OPTIONS[name].worksAcrossProcesses).map((name) =>
+    name === 'schemaRegistry' ? 'schemaRegistryPort' : name,
+  ),
 ]
 
 const EXCLUSIONS: readonly (readonly [option: Option, excluded: readonly Option[]])[] = [
@@ -91,8 +82,10 @@ export function checkArguments(args: StartArguments): void {
   requireDistinctPorts(args)
 }
 
-const nameOf = (option: Option): string =>
-  NAMES[option] ?? `--${option.replace(/[A-Z]/g, '-$&').toLowerCase()}`
+function nameOf(option: Option): string {
+  const isKeyOnly = option in START_OPTIONS && START_OPTIONS[option as OptionName].flag === 'none'
+  return NAMES[option] ?? (isKeyOnly ? `the key ${option}` : `--${flagNameOf(option)}`)
+}
 
 function isSet(args: StartArguments, option: Option): boolean {
   const value = args[option]

@@ -2,14 +2,14 @@ import { MAX_PORT } from '../../../env/net/address-text.js'
 import { checkFaultSpec } from '../../../harness/faults/check-spec.js'
 import type { FaultSpec } from '../../../harness/faults/fault-spec.js'
 import { parseFault } from '../../../harness/faults/fault-text.js'
-import { CLOCKS, MAX_NODES } from '../../../harness/options/option-schemas.js'
-import { PROFILE_NAMES } from '../../../harness/options/profiles.js'
+import { MAX_NODES } from '../../../harness/options/option-table.js'
 import { type IamUsers, parseIamUsers } from '../../../security/sasl/iam/users.js'
 import { parseChoice, parsePort, parseSetting } from '../../parsing/option-values.js'
 import type { ParsedArguments } from '../../parsing/parser.js'
 import { UsageError } from '../../parsing/usage.js'
 import { LOG_LEVELS } from '../../terminal/log-levels.js'
 import type { CommandOptions } from './arguments.js'
+import { type CustomOption, parseDeclaredFlags } from './declared-flags.js'
 import { START_FLAGS } from './start-command.js'
 
 /** An empty value usually comes from an unset shell variable, and as a path means the working directory. */
@@ -26,7 +26,9 @@ const NON_EMPTY = [
 ]
 
 /** Converts flags to options. The option of an absent flag is undefined. @throws UsageError */
-export function parseFlags(parsed: ParsedArguments): CommandOptions {
+export function parseFlags(
+  parsed: ParsedArguments,
+): CommandOptions & Record<CustomOption, unknown> {
   const { has, value, values } = parsed
   // This comes first, so that no error quotes the secret of `--iam-user KEY_ID SECRET`.
   const iamUsers = parseIamOption(parsed)
@@ -38,6 +40,7 @@ export function parseFlags(parsed: ParsedArguments): CommandOptions {
   }
   const registryPort = parsePort(parsed, 'schema-registry')
   return {
+    ...parseDeclaredFlags(parsed),
     port: parsePort(parsed, 'port'),
     host: value('host')?.replace(/^\[(.+)\]$/, '$1'),
     controllerPort: parsePort(parsed, 'controller-port'),
@@ -61,14 +64,8 @@ export function parseFlags(parsed: ParsedArguments): CommandOptions {
     background: has('background'),
     json: has('json'),
     exitWithParent: has('exit-with-parent'),
-    profile: parseChoice(parsed, 'profile', PROFILE_NAMES),
-    controlPort: parsePort(parsed, 'control-port'),
-    controlToken: value('control-token'),
     consolePort: parseConsolePort(parsed),
     schemaRegistry: registryPort === undefined ? undefined : { port: registryPort },
-    clock: parseChoice(parsed, 'clock', CLOCKS),
-    failOnWarnings: has('fail-on-warnings') || undefined,
-    asVersion: value('as-version'),
     seeds: values('seed'),
     faults: values('fault').map(parseFaultOption),
   }

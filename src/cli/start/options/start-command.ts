@@ -1,5 +1,3 @@
-import { CLOCKS } from '../../../harness/options/option-schemas.js'
-import { PROFILE_NAMES } from '../../../harness/options/profiles.js'
 import {
   DEFAULT_HOST,
   DEFAULT_PORT,
@@ -7,6 +5,7 @@ import {
 } from '../../discovery/default-address.js'
 import { type CommandDefinition, HELP_OPTION, type Options } from '../../parsing/parser.js'
 import { LOG_LEVELS } from '../../terminal/log-levels.js'
+import { DECLARED_FLAGS } from './declared-flags.js'
 
 export const START_FLAGS: Options = {
   project: {
@@ -87,19 +86,7 @@ export const START_FLAGS: Options = {
     choices: LOG_LEVELS,
     help: `Set the log level: ${LOG_LEVELS.join(', ')} (default: info, or warn on a terminal)`,
   },
-  'control-port': {
-    value: 'N',
-    help: 'Serve the HTTP control API for tests on localhost; 0 picks a free port',
-  },
-  'control-token': {
-    value: 'TOKEN',
-    help: 'Require this token for the control API, which bypasses users and ACLs (default: SAMSA_CONTROL_TOKEN)',
-  },
-  profile: {
-    value: 'NAME',
-    choices: PROFILE_NAMES,
-    help: "Select a settings profile: kafka uses Kafka's defaults, test removes delays that only matter in production, fast is test with shorter waits for consumers, strict is test with Kafka's transient errors, ci is both fast and strict (default: SAMSA_PROFILE or kafka)",
-  },
+  ...DECLARED_FLAGS,
   seed: {
     value: 'FILE',
     multiple: true,
@@ -109,18 +96,6 @@ export const START_FLAGS: Options = {
     value: 'FAULT',
     multiple: true,
     help: 'Inject a fault, given as JSON or like error:Produce:NOT_LEADER_OR_FOLLOWER,topic=orders,times=2',
-  },
-  clock: {
-    value: 'TYPE',
-    choices: CLOCKS,
-    help: 'With virtual, freeze time for sessions, transactions and retention until samsa clock advance (default: system)',
-  },
-  'fail-on-warnings': {
-    help: 'Fail tests that leave records skipped, unread or still being processed, instead of warning',
-  },
-  'as-version': {
-    value: 'VERSION',
-    help: 'Act as this Kafka release, such as 3.7: its API versions and, before 4.0, its config defaults and feature levels',
   },
   version: { short: 'v', help: 'Print the version' },
 }

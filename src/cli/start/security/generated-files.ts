@@ -56,7 +56,7 @@ export class GeneratedFiles {
     while (this.#disk.stat(`${path}.old-${number}`) !== undefined) number++
     this.#disk.rename(path, `${path}.old-${number}`)
     this.logger.warn(
-      { seed: true },
+      { startup: true },
       `Renamed ${path} to ${name}.old-${number}, because samsa generates a file with that name. Move it out of the data directory, or delete it`,
     )
   }

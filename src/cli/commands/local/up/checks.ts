@@ -5,6 +5,7 @@ import { namedPathType } from '../../../../env/disk/host-files.js'
 import { writeDenial } from '../../../../env/disk/mounts.js'
 import { NodeDisk } from '../../../../env/disk/node-disk.js'
 import { BrokerConfig } from '../../../../metadata/config/broker-config.js'
+import { withAdvice } from '../../../../util/error-message.js'
 import { shellQuote } from '../../../../util/shell-quote.js'
 import { LazyConnections } from '../../../context/connections.js'
 import { type BrokerRecord, localAddressOf } from '../../../discovery/broker-record.js'
@@ -90,8 +91,9 @@ function requireWritableData(data: string): void {
   if (denial.isReadOnly) throw new Error(`${denial.path} is on a read-only file system`)
   const problem = `${denial.path} is not writable (EACCES)`
   if (denial.owner === denial.user) throw new Error(problem)
-  throw new Error(
-    `${problem}, because it belongs to user ${denial.owner}.\nTo take over the data, run: sudo chown -R ${denial.user} ${shellQuote(data)}`,
+  throw withAdvice(
+    new Error(`${problem}, because it belongs to user ${denial.owner}.`),
+    `To take over the data, run: sudo chown -R ${denial.user} ${shellQuote(data)}`,
   )
 }
 
@@ -133,9 +135,12 @@ export async function requireNoLoss(
   if (isConfirmed) return {}
   const confirm = `run: samsa up --${CONFIRM_FLAG}`
   const { losses, unconfirmed } = await checkCleanup(args, config, offsets).catch((cause) => {
-    throw new Error(
-      `cannot check whether the start would delete records in ${data}: ${cause.message}.\nTo start without that check, ${confirm}`,
-      { cause },
+    throw withAdvice(
+      new Error(
+        `cannot check whether the start would delete records in ${data}: ${cause.message}.`,
+        { cause },
+      ),
+      `To start without that check, ${confirm}`,
     )
   })
   const hasFile = args.project?.file !== undefined
@@ -150,14 +155,20 @@ export async function requireNoLoss(
     const remedy = flag
       ? `use that file, run: samsa start --background${flag}`
       : 'keep the settings, restore the file, or check out a branch that has it'
-    throw new Error(
-      `${problem}. Without it, the broker would use Kafka's defaults, such as a retention of seven days${effect}.\nTo ${remedy}\nTo run without the file, ${confirm}`,
+    throw withAdvice(
+      new Error(
+        `${problem}. Without it, the broker would use Kafka's defaults, such as a retention of seven days${effect}.`,
+      ),
+      `To ${remedy}`,
+      `To run without the file, ${confirm}`,
     )
   }
   if (losses.length === 0) return unconfirmed
   const place = hasFile ? 'set' : 'run samsa init, and set'
-  throw new Error(
-    `the start would delete ${describeLosses(losses)}.\nTo keep them, ${place} ${describeRemedy(losses)}\nTo delete them, ${confirm}`,
+  throw withAdvice(
+    new Error(`the start would delete ${describeLosses(losses)}.`),
+    `To keep them, ${place} ${describeRemedy(losses)}`,
+    `To delete them, ${confirm}`,
   )
 }
 

@@ -5,6 +5,7 @@ import { NetworkError } from '../../../../env/net/network.js'
 import { systemNetwork } from '../../../../env/net/node-network.js'
 import { overridePathOf } from '../../../../harness/project/override-path.js'
 import { type BrokerConfig, WILDCARDS } from '../../../../metadata/config/broker-config.js'
+import { withAdvice } from '../../../../util/error-message.js'
 import type { BrokerRecord } from '../../../discovery/broker-record.js'
 import { DEFAULT_PORT } from '../../../discovery/default-address.js'
 import { runningBrokers } from '../../../discovery/local-brokers.js'
@@ -68,16 +69,17 @@ export async function requireFreePorts(
   const problem = `port ${first} is in use${owner ? describeOtherOwner(owner) : ''}.`
   const file = args.project?.file
   if (file === undefined)
-    throw new Error(`${problem}\nTo choose a port, run samsa init, and edit the key port`)
+    throw withAdvice(new Error(problem), 'To choose a port, run samsa init, and edit the key port')
   const reserved = new Set(fixed)
   const entries: string[] = []
   for (const { ports, count, entry } of keys) {
     if (ports.some((port) => taken.includes(port)))
       entries.push(entry(await findFreePorts(ports[0]!, count, reserved)))
   }
-  const content = entries.map((entry) => `\n\t${entry}`).join('')
-  throw new Error(
-    `${problem}\nTo use free ports in this checkout only, set this in ${overridePathOf(file)}, and keep that file out of git:${content}`,
+  throw withAdvice(
+    new Error(problem),
+    `To use free ports in this checkout only, set this in ${overridePathOf(file)}, and keep that file out of git:`,
+    ...entries.map((entry) => `  ${entry}`),
   )
 }
 
