@@ -106,6 +106,8 @@ export class ClusterClient implements Brokers {
   /** Whether any broker has been reached at its advertised address. */
   #isAnyReached = false
   #isConnected = false
+  /** The bootstrap address that has responded. */
+  #firstAddress: string | undefined
   #otherBootstrap: readonly NetworkAddress[] = []
 
   private constructor(
@@ -138,6 +140,7 @@ export class ClusterClient implements Brokers {
           throw error
         })
         brokers.#isConnected = true
+        brokers.#firstAddress = addressText(address)
         brokers.#otherBootstrap = bootstrap.filter((each) => each !== address)
         return brokers
       } catch (error) {
@@ -433,7 +436,9 @@ export class ClusterClient implements Brokers {
     cause: NetworkError,
   ): Promise<Error> {
     if (!this.#isAnyReached) await Promise.all(this.addresses.map((each) => this.probe(each)))
-    this.#isAnyReached ||= this.addresses.some((each) => this.#to(each).hasConnected)
+    this.#isAnyReached ||= this.addresses.some(
+      (each) => this.#to(each).hasConnected || addressText(each) === this.#firstAddress,
+    )
     const where = addressText({ host, port })
     if (this.#isAnyReached) {
       const message = `broker ${nodeId} is unreachable at ${where} (${cause.message})`
