@@ -3,6 +3,7 @@ import { durationMs } from '../../harness/nodes/broker-clock.js'
 import type { Duration } from '../../harness/nodes/logical-clock.js'
 import { timestampMs } from '../../record-io/values/timestamp.js'
 import { parseAge } from '../../util/age.js'
+import { hasImpossibleDay } from '../../util/iso-8601.js'
 import { parseTimeOfDay } from '../../util/time-of-day.js'
 import { isUnsignedInteger, UsageError } from './usage.js'
 
@@ -31,13 +32,17 @@ export function parsePosition(option: string, text: string, nowMs: number): Posi
   if (isUnsignedInteger(text)) return { offset: Number(text) }
   const timeMs = parseTime(text.replace(/^s?@/, ''), text.startsWith('s@'), Math.floor(nowMs))
   if (timeMs !== undefined) return { timeMs }
+  if (hasImpossibleDay(text.replace(/^@/, ''))) {
+    throw new UsageError(`--${option} ${text}: this date does not exist`)
+  }
   const expected =
     "an offset, earliest, latest, a relative time such as 90s or '1h ago', a time of day, an ISO 8601 date, or @ and a Unix timestamp"
   throw new UsageError(`--${option} ${text}: expected ${expected}`)
 }
 
-/** Whether an offset could be a current Unix timestamp, in seconds or milliseconds. */
-export const resemblesTimestamp = (offset: number): boolean => /^1\d{9}(\d{3})?$/.test(`${offset}`)
+/** Whether an offset could be a Unix timestamp: a current one in seconds, or one since 1973 in milliseconds. */
+export const resemblesTimestamp = (offset: number): boolean =>
+  /^(1\d{9}|\d{12,13})$/.test(`${offset}`)
 
 /** @param isMilliseconds whether a ten-digit number means milliseconds too, instead of seconds */
 function parseTime(text: string, isMilliseconds: boolean, nowMs: number): number | undefined {

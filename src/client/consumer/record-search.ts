@@ -52,9 +52,19 @@ export async function findTime(
   timeMs: number,
   options: SearchOptions = {},
 ): Promise<SearchResult> {
-  if (range.from >= range.to) return { offset: range.to }
-  const from = Math.max(range.from, await lookUp(brokers, range, timeMs, options))
-  return findRecord(brokers, { ...range, from }, { fromMs: timeMs }, options)
+  const rest = await skipOlder(brokers, range, timeMs, options)
+  return findRecord(brokers, rest, { fromMs: timeMs }, options)
+}
+
+/** The first step of {@link findTime}. Removes the offsets from a range that a lookup proves to be older. */
+export async function skipOlder(
+  brokers: SearchedBrokers,
+  range: OffsetRange,
+  timeMs: number,
+  options: SearchOptions,
+): Promise<OffsetRange> {
+  if (range.from >= range.to) return range
+  return { ...range, from: Math.max(range.from, await lookUp(brokers, range, timeMs, options)) }
 }
 
 /** Returns an offset before which all records are older than a time. */

@@ -1,3 +1,4 @@
+import { isInRange } from '../../client/consumer/time-range.js'
 import { partitionsOf } from '../../client/metadata.js'
 import { systemClock } from '../../env/time/clock.js'
 import { badRequest } from '../../http/http-error.js'
@@ -27,6 +28,8 @@ export interface ResendPreview {
   readonly count: number
   /** The number of matching records that are omitted because their transaction is open or aborted. */
   readonly uncommitted: number
+  /** The number of selected records that are older than the start time. */
+  readonly late: number
   readonly origins: readonly TopicCount[]
   /** The end of the selection. The confirmation repeats it, which excludes newer records. */
   readonly until: Offsets
@@ -75,11 +78,12 @@ export async function selectForResend(
   until: Offsets | undefined,
   signal: AbortSignal,
 ): Promise<ResendSelection> {
-  const { topic, partitions } = query
+  const { topic, partitions, times = {} } = query
   const records = new RecordResend(topic)
   let { at, starts } = query
   let limits = until
   let uncommitted = 0
+  let late = 0
   let untested = NO_UNTESTED
   for (;;) {
     const page = await messagePage(context.brokers(), systemClock, { ...query, at, starts }, rowOf)
@@ -91,13 +95,17 @@ export async function selectForResend(
       Math.min(limits?.[partition] ?? 0, page.ends[partition]!)
     for (const { partition, offset, record, transaction } of page.rows) {
       if (offset >= endOf(partition)) continue
-      if (transaction === 'open' || transaction === 'aborted') uncommitted++
-      else records.add(partition, offset, record)
+      if (transaction === 'open' || transaction === 'aborted') {
+        uncommitted++
+        continue
+      }
+      records.add(partition, offset, record)
+      if (!isInRange(times, record.timestamp)) late++
     }
     if (partitions.every((each) => page.after[each]! >= endOf(each))) {
       const { count, origins } = records
       const warnings = untestedWarnings(untested, 'console')
-      return { records, preview: { count, uncommitted, origins, until: limits, warnings } }
+      return { records, preview: { count, uncommitted, late, origins, until: limits, warnings } }
     }
     at = { offsets: page.after }
     starts = page.starts

@@ -1,3 +1,4 @@
+import { isInRange } from '../../client/consumer/time-range.js'
 import { partitionsOf } from '../../client/metadata.js'
 import { type Clock, pause, systemClock } from '../../env/time/clock.js'
 import { WorkBudget } from '../../env/time/scheduler.js'
@@ -322,7 +323,18 @@ const recordRoutes = (): readonly Route<ConsoleContext>[] => [
       const lines = await exportText(exported, collector, partitionCount)
       const { warnings } = collector
       if (all.some(({ transaction }) => transaction === 'open')) warnings.push(OPEN_WARNING)
-      return { lines, count: records.length, after, starts, ends, looked, warnings, untested }
+      const late = records.filter(({ record }) => !isInRange(body.times ?? {}, record.timestamp))
+      return {
+        lines,
+        count: records.length,
+        late: late.length,
+        after,
+        starts,
+        ends,
+        looked,
+        warnings,
+        untested,
+      }
     },
   }),
 ]

@@ -48,6 +48,11 @@ t.test('a time and a range survive a reload, and apply to Export and Resend', as
   await page.getByText('2026-01-15 19:30:00.000+09:00').waitFor()
   await screenshot(page, 'time-position')
   t.equal(await exportedValues(page), 'm20 m30 m35 m5 m50')
+  await page.getByText(/includes 2 records older than the start time/).waitFor()
+  await page.keyboard.press('Escape')
+  await page.getByLabel('End time').fill('2026-01-15 19:00')
+  await click(page, 'Go')
+  await page.getByText('The end time is before the start time').waitFor()
 
   await page.getByLabel('End time').fill('2026-01-15 19:50')
   await click(page, 'Go')

@@ -50,6 +50,7 @@ const POSITION_COMMANDS: Readonly<
     const before = `--before=${timeArgument(cluster, timeMs)}`
     const process = await run.start(['topics', 'trim', 'source', before])
     await run.finish()
+    run.allowWarning(/older records remain/)
     run.checkMessages(process)
     const log = new Set((await topic.log()).map(({ value }) => value))
     const lost = topic.written.find((each) => each.timestamp >= timeMs && !log.has(each.value))

@@ -77,6 +77,7 @@ export async function simulateRead(cluster: CommandCluster, name: string): Promi
   // The offsets topic cannot be created while a broker is down.
   if (command.hasGroup) await createOffsetsTopic(cluster)
   let selection = await randomSelection(cluster, topic, command.options, command.varied)
+  if (selection.isReversed) run.allowWarning(/--until is before --from/)
   if (selection.position && !command.follows) run.allowWarning(LATE_NOTICE)
   if (name.startsWith('records')) selection = withTableLimit(run, selection)
   const check = new ReadCheck(run, command, selection)

@@ -42,3 +42,11 @@ const FORMER_FAILURES = {
 for (const [name, seed] of Object.entries(FORMER_FAILURES)) {
   t.test(name, (t) => t.resolves(simulateCommand(seed, false)))
 }
+
+const FORMER_VARIED_FAILURES = {
+  'the probes of the other brokers lose their responses': 700699,
+  'records are deleted during the search in another partition': 700823,
+}
+for (const [name, seed] of Object.entries(FORMER_VARIED_FAILURES)) {
+  t.test(name, (t) => t.resolves(simulateCommand(seed)))
+}

@@ -13,6 +13,8 @@ export interface Selection {
   readonly matches: Test
   /** The records that the options select now, in the order of the output. */
   readonly records: WrittenRecord[]
+  /** Whether the end time is before the start time. */
+  readonly isReversed: boolean
   /** Set if `--from` is a time without an end time. */
   readonly position?: TimePosition | undefined
 }
@@ -129,10 +131,12 @@ export async function randomSelection(
   }
   const start = chosen.has('from') ? await randomStart(cluster, topic) : undefined
   const hasEndTime = chosen.has('until') && variation.chance(0.7)
+  let isReversed = false
   if (hasEndTime) {
     const times = [randomTime(cluster, topic), randomTime(cluster, topic)]
     // Most ranges are not empty.
     const untilMs = typeof start === 'number' ? Math.max(...times) : times[0]!
+    isReversed = typeof start === 'number' && untilMs < start
     const args = [`--until=${timeArgument(cluster, untilMs)}`]
     conditions.push({ args, matches: ({ timestamp }) => timestamp < untilMs })
   } else if (chosen.has('until')) {
@@ -160,7 +164,7 @@ export async function randomSelection(
   const matches = allOf(conditions)
   const records = topic.written.filter(matches).sort(inLogOrder)
   const count = 1 + cluster.random.int(40)
-  const all = { args, matches, records, position }
+  const all = { args, matches, records, position, isReversed }
   if (chosen.has('last')) {
     const newest = inMergedOrder(records).slice(-count)
     return { ...all, args: [...args, `--last=${count}`], records: newest }

@@ -55,6 +55,7 @@ export const WRITE_COMMANDS: Readonly<Record<string, (run: DisturbedRun) => Prom
     }
     const options = ['partition', 'from', 'until', 'search', 'max', 'last'] as const
     const selection = await randomSelection(cluster, source, options, ['from', 'until'])
+    if (selection.isReversed) run.allowWarning(/--until is before --from/)
     if (selection.position) run.allowWarning(LATE_NOTICE)
     return {
       checkStderr: (stderr) => checkLateCount(selection, selection.records, stderr),
@@ -82,7 +83,8 @@ export async function simulateWrite(cluster: CommandCluster, name: string): Prom
   await run.addOneOf(OUTAGES, 0.5)
   // A topic with three replicas cannot be created while a broker is down.
   const isNew = name !== 'resend' && run.events.length === 0 && cluster.chance(0.3)
-  if (!isNew) await target.create()
+  if (isNew) run.allowWarning(/has created topic target$/)
+  else await target.create()
   const input = await WRITE_COMMANDS[name]!(run)
   await run.addEachOf(HARMLESS, 0.25)
   await run.addOneOf(WRITE_FAULTS, 0.5)

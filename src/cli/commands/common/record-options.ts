@@ -44,7 +44,12 @@ export const localSchemaOptions: Options = {
 export const fromOption: OptionSyntax = {
   value: 'PLACE',
   short: 'o',
-  help: "Start at earliest, latest, an offset, a date, or a relative time such as '1h ago'",
+  help: "Start at earliest, latest, an offset, a date, @UNIX_MS, or a relative time such as '1h ago'",
+}
+
+export const untilOption: OptionSyntax = {
+  value: 'PLACE',
+  help: 'Stop before this offset, or select only the records before this date, @UNIX_MS or relative time',
 }
 
 export const corruptOption = (byDefault: string): OptionSyntax => ({

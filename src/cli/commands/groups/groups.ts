@@ -80,7 +80,7 @@ export const groupCommands: readonly CommandForm[] = [
     options: {
       to: {
         value: 'PLACE',
-        help: 'New position: earliest, latest, an offset, or the first record at or after a time such as 2026-01-15, 14:30 or 1h',
+        help: 'New position: earliest, latest, an offset, or the first record at or after a time such as 2026-01-15, 14:30, @UNIX_MS or 1h',
       },
       topic: {
         value: 'TOPIC',
@@ -208,7 +208,7 @@ async function resetOffsets(call: CommandContext): Promise<CommandOutput> {
   const offsets = await newOffsets(call, parsePosition('to', to, call.clock.now()))
   if (call.has('dry-run')) {
     call.notify(
-      'nothing was changed; to commit these offsets, omit --dry-run, or add --execute to samsa reset offset',
+      "nothing was changed; to commit these offsets, omit --dry-run (with kafkactl's syntax, add --execute)",
     )
     const rows = offsets.map(({ topic, partition, offset, timestampMs }) => {
       return [topic, partition, offset, timeText(timestampMs ?? -1)]

@@ -22,7 +22,7 @@ import { errorLine, escapeJson } from '../../terminal/terminal.js'
 import { localSchemaOptions } from '../common/record-options.js'
 import { ExportText } from './export-text.js'
 import type { RecordPrinter } from './record-printer.js'
-import { parseRange } from './record-range.js'
+import { parseRange, reportMistakes } from './record-range.js'
 import { selectRecords, type TopicRanges } from './record-reader.js'
 import { FILTER_OPTIONS } from './record-selector.js'
 import { openReader, openTransactionsIn, resolveRanges } from './topic-ranges.js'
@@ -126,7 +126,12 @@ function checkOptions(call: CommandContext, file: string): void {
     throw new UsageError(`--${unused} requires a filter, because an export keeps the stored bytes`)
 }
 
-async function readAll({ reader, ranges }: TopicRanges, write: Write): Promise<void> {
+async function readAll(
+  { reader, ranges }: TopicRanges,
+  write: Write,
+  call: CommandContext,
+): Promise<void> {
+  reportMistakes(call, parseRange(call))
   const lines: ExportedLine[] = []
   for (const range of ranges) {
     const visit: Visit = (batch, at, record) => {

@@ -3,7 +3,7 @@ import type { TimeRange } from '../../../client/consumer/time-range.js'
 import { parseTimeOfDay } from '../../../util/time-of-day.js'
 import type { CommandContext } from '../../context/command.js'
 import { UsageError } from '../../parsing/usage.js'
-import { parsePosition } from '../../parsing/values.js'
+import { parsePosition, resemblesTimestamp } from '../../parsing/values.js'
 
 /** The part of a topic that a command reads. */
 export interface RecordRange {
@@ -49,8 +49,25 @@ export const timesOf = ({ from, until = END }: RecordRange): TimeRange => ({
   untilMs: 'timeMs' in until ? until.timeMs : undefined,
 })
 
+/** Reports a reversed time range, and the offsets that rpk or the console would read as a time. */
+export function reportMistakes(call: CommandContext, range: RecordRange): void {
+  const { from, until } = range
+  const { fromMs = -Infinity, untilMs = Infinity } = timesOf(range)
+  if (untilMs < fromMs) call.notify('warning: --until is before --from, so no record is selected')
+  const text = call.value('from') ?? ''
+  if ('offset' in from && isAmbiguous(call, text)) {
+    call.notify(`--from ${text} is a range of offsets. For a time of day, write --from @${text}`)
+  }
+  for (const [name, position] of Object.entries({ from, until })) {
+    if (position === undefined || !('offset' in position)) continue
+    const { offset } = position
+    if (!resemblesTimestamp(offset)) continue
+    call.notify(`--${name} ${offset} is an offset. For a timestamp, write --${name} @${offset}`)
+  }
+}
+
 /** Whether a start such as `10:30` could be a time of day, as well as a range of offsets. */
-export const isAmbiguous = (call: CommandContext, text: string): boolean =>
+const isAmbiguous = (call: CommandContext, text: string): boolean =>
   call.written.some((each) => /^--from(=|$)/.test(each)) &&
   START_END.test(text) &&
   parseTimeOfDay(text, 0) !== undefined

@@ -11,13 +11,12 @@ import type { CommandContext, CommandOutput } from '../../context/command.js'
 import { ControlApiError } from '../../context/control-client.js'
 import { ControlOperations } from '../../context/control-operations.js'
 import { isUnsignedInteger, UsageError } from '../../parsing/usage.js'
-import { resemblesTimestamp } from '../../parsing/values.js'
 import { notifyRepeated } from '../common/common-options.js'
 import { lastRecords } from './last-records.js'
 import { countingLateRecords } from './late-records.js'
 import { LimitedOutput } from './limited-output.js'
 import { type RecordPrinter, recordPrinter, streamPrinter } from './record-printer.js'
-import { isAmbiguous, parseRange, type RecordRange, timesOf } from './record-range.js'
+import { parseRange, type RecordRange, reportMistakes, timesOf } from './record-range.js'
 import {
   FILTER_OPTIONS,
   openSelector,
@@ -114,7 +113,7 @@ async function readSelected(
   // A relative time has moved since the caller has parsed it.
   const times = mode.topic?.reader.options.times ?? timesOf(range)
   const printer = mode.follows ? output : countingLateRecords(call, times, output)
-  reportTimestamps(call, range)
+  reportMistakes(call, range)
   const selector = await openSelector(call, mode)
   const reading: Reading = { ...mode, call, range, selector, printer }
   const isScan =
@@ -140,20 +139,6 @@ function checkOptions(call: CommandContext): void {
     throw new UsageError('--last cannot be used with --max, except with --follow')
   }
   notifyRepeated(call, ['partition', 'key'])
-}
-
-/** Reports the offsets that rpk or the console would read as a time. */
-function reportTimestamps(call: CommandContext, { from, until }: RecordRange): void {
-  const text = call.value('from') ?? ''
-  if ('offset' in from && isAmbiguous(call, text)) {
-    call.notify(`--from ${text} is a range of offsets. For a time of day, write --from @${text}`)
-  }
-  for (const [name, position] of Object.entries({ from, until })) {
-    if (position === undefined || !('offset' in position)) continue
-    const { offset } = position
-    if (!resemblesTimestamp(offset)) continue
-    call.notify(`--${name} ${offset} is an offset. For a timestamp, write --${name} @${offset}`)
-  }
 }
 
 async function openRanges(reading: Reading): Promise<TopicRanges> {

@@ -9,6 +9,7 @@ import {
   recordOptions,
   registryOption,
   subjectOptions,
+  untilOption,
 } from '../common/record-options.js'
 
 const rangeOptions: Options = {
@@ -17,7 +18,7 @@ const rangeOptions: Options = {
     ...fromOption,
     help: `${fromOption.help}; -N starts N offsets before the end of each partition (default: earliest)`,
   },
-  until: { value: 'PLACE', help: 'Stop before this offset or time' },
+  until: untilOption,
   num: { value: 'N', help: 'Stop after N records in total' },
   last: { value: 'N', help: 'Show only the newest N matching records' },
 }
@@ -190,7 +191,7 @@ export const recordCommands: readonly CommandForm[] = [
       },
       partition: recordOptions.partition!,
       from: fromOption,
-      until: { value: 'PLACE', help: 'Stop before this offset or time' },
+      until: untilOption,
       max: { value: 'N', help: 'Maximum records in total (default: all)' },
       last: { value: 'N', help: 'Resend only the newest N matching records' },
       ...filterOptions,

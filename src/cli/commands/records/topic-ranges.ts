@@ -1,6 +1,6 @@
 // Resolves the options of a read to a range of offsets in each partition.
 
-import { END, type Position, resolvePosition } from '../../../admin/position.js'
+import { END, resolvePosition } from '../../../admin/position.js'
 import {
   damageError,
   damageText,
@@ -8,7 +8,7 @@ import {
   type OnDamage,
   offsetsText,
 } from '../../../client/consumer/fetched-records.js'
-import { findRecord } from '../../../client/consumer/record-search.js'
+import { findRecord, skipOlder } from '../../../client/consumer/record-search.js'
 import { testedRange } from '../../../client/consumer/time-range.js'
 import { TopicReader } from '../../../client/consumer/topic-reader.js'
 import { EARLIEST, LATEST, type Offsets, offsetIn } from '../../../client/list-offsets.js'
@@ -92,30 +92,52 @@ export async function resolveRanges(
   const stableEnds = await readableEnds(reader, ends)
   const needsStarts = range.from !== END || range.shift !== 0 || range.until !== undefined
   const starts = needsStarts ? await reader.offsetsAt(EARLIEST) : ends
-  const ranges: PartitionRange[] = []
+  const { brokers, topicId } = reader
+  const { from } = range
+  const searches: (readonly [bounds: OffsetRange, searched: OffsetRange])[] = []
+  // All lookups precede the first search, so that records which are deleted during a search are reported.
   for (const partition of reader.partitions) {
     const at = (offsets: Offsets): number => offsetIn(offsets, topic, partition)
     const bounds = { topic, partition, from: Math.min(at(starts), at(ends)), to: at(ends) }
-    ranges.push(await resolveRange(reader, range, bounds, at(stableEnds)))
+    const searched =
+      'timeMs' in from ? await skipOlder(brokers, bounds, from.timeMs, { topicId }) : bounds
+    searches.push([bounds, searched])
+  }
+  const ranges: PartitionRange[] = []
+  for (const [bounds, searched] of searches) {
+    const start = await resolveStart(reader, range, searched)
+    const stableEnd = offsetIn(stableEnds, topic, bounds.partition)
+    ranges.push(await resolveEnd(reader, range, bounds, start, stableEnd))
   }
   await reader.requireSameTopic()
   return ranges
 }
 
-async function resolveRange(
-  { brokers, topicId, options: { isolation, times } }: TopicReader,
-  { from, shift, until = END }: RecordRange,
+async function resolveStart(
+  { brokers, topicId, options: { isolation } }: TopicReader,
+  { from, shift }: RecordRange,
   bounds: OffsetRange,
+): Promise<number> {
+  if ('timeMs' in from) {
+    // The read meets any obstacle of the search too, and reports it.
+    const times = { fromMs: from.timeMs }
+    return (await findRecord(brokers, bounds, times, { isolation, topicId })).offset
+  }
+  const { offset: unshifted } = await resolvePosition(brokers, bounds, from)
+  const { offset } = await resolvePosition(brokers, bounds, { offset: unshifted + shift })
+  // The read reports a specified offset that has been deleted. 0 usually just means the beginning.
+  return 'offset' in from && from.offset > 0 ? Math.min(offset, from.offset) : offset
+}
+
+async function resolveEnd(
+  { brokers, topicId, options: { times } }: TopicReader,
+  { until = END }: RecordRange,
+  bounds: OffsetRange,
+  start: number,
   stableEnd: number,
 ): Promise<PartitionRange> {
-  // The read meets any obstacle of a search too, and reports it.
-  const resolve = async (position: Position): Promise<number> =>
-    (await resolvePosition(brokers, bounds, position, { isolation, topicId })).offset
-  const shifted = await resolve({ offset: (await resolve(from)) + shift })
-  // The read reports a specified offset that has been deleted. 0 usually just means the beginning.
-  const start = 'offset' in from && from.offset > 0 ? Math.min(shifted, from.offset) : shifted
   // A record before an end time can follow any other.
-  const limit = await resolve('timeMs' in until ? END : until)
+  const { offset: limit } = await resolvePosition(brokers, bounds, 'timeMs' in until ? END : until)
   const to = Math.min(limit, stableEnd)
   const unstable = { ...bounds, from: Math.max(start, to), to: limit }
   const tested = testedRange(times)

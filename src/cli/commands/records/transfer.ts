@@ -7,6 +7,7 @@ import {
   localSchemaOptions,
   recordOptions,
   subjectOptions,
+  untilOption,
 } from '../common/record-options.js'
 
 const renumberOption = (part: string): OptionSyntax => ({
@@ -22,7 +23,7 @@ export const transferCommands: readonly CommandForm[] = [
     options: {
       partition: { value: 'N', help: 'Export only this partition' },
       from: fromOption,
-      until: { value: 'PLACE', help: 'Stop before this offset or time' },
+      until: untilOption,
       max: { value: 'N', help: 'Maximum records in total (default: unlimited)' },
       last: { value: 'N', help: 'Export only the newest N matching records' },
       uncommitted: recordOptions.uncommitted!,

@@ -110,7 +110,10 @@ export const topicCommands: readonly CommandForm[] = [
     args: ['TOPIC'],
     help: 'Delete the records before an offset or a time',
     options: {
-      before: { value: 'PLACE', help: "An offset, a date, or a relative time such as '1h ago'" },
+      before: {
+        value: 'PLACE',
+        help: "An offset, a date, @UNIX_MS, or a relative time such as '1h ago'",
+      },
       partition: { value: 'N', help: 'Trim only this partition' },
     },
     aliases: {

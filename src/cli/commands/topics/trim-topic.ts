@@ -1,6 +1,9 @@
 import { Admin } from '../../../admin/admin.js'
 import { applyInOrder } from '../../../admin/changes.js'
 import { boundsOf, type Position, resolvePosition, searchWarning } from '../../../admin/position.js'
+import type { Brokers } from '../../../client/brokers.js'
+import type { OffsetRange } from '../../../client/consumer/fetched-records.js'
+import { findRecord } from '../../../client/consumer/record-search.js'
 import { partitionsIn } from '../../../client/metadata.js'
 import { partitionName } from '../../../protocol/topic-partition.js'
 import type { CommandContext, CommandOutput } from '../../context/command.js'
@@ -8,6 +11,9 @@ import { UsageError } from '../../parsing/usage.js'
 import { parsePosition } from '../../parsing/values.js'
 import { cell } from '../../terminal/table.js'
 import { PARTITION_OFFSET } from '../records/record-range.js'
+
+/** The number of offsets per partition that are searched for older records. Reading all could take hours. */
+const SAMPLED_OFFSETS = 1000
 
 /** Deletes the records before a position, after checking it in every selected partition. */
 export async function trimTopic(call: CommandContext): Promise<CommandOutput> {
@@ -25,6 +31,8 @@ export async function trimTopic(call: CommandContext): Promise<CommandOutput> {
     ({ partition }) => partition === (only ?? partition),
   )
   const partitions: { partition: number; logStartOffset: number }[] = []
+  const kept: OffsetRange[] = []
+  let isEmpty = true
   for (const bounds of await boundsOf(brokers, selected)) {
     // An aborted record that is newer than the time is kept too.
     const found = await resolvePosition(brokers, bounds, position, {
@@ -38,7 +46,10 @@ export async function trimTopic(call: CommandContext): Promise<CommandOutput> {
     const warning = searchWarning(bounds, found)
     if (warning) call.notify(`warning: ${warning}`)
     partitions.push({ partition: bounds.partition, logStartOffset: found.offset })
+    kept.push({ ...bounds, from: found.offset })
+    isEmpty &&= found.offset === bounds.from
   }
+  const older = 'timeMs' in position && (await findOlder(brokers, kept, position.timeMs))
   const admin = new Admin(() => brokers)
   const changes = partitions.map(({ partition, logStartOffset }) => ({
     name: partitionName({ topic, partition }),
@@ -47,7 +58,29 @@ export async function trimTopic(call: CommandContext): Promise<CommandOutput> {
   await applyInOrder('trimmed', changes)
   const target = only === undefined ? topic : partitionName({ topic, partition: only })
   const end = describe(position, place)
-  return { json: { partitions }, lines: [cell(`deleted the records of ${target} before ${end}`)] }
+  if (older) {
+    call.notify(
+      `older records remain, such as ${older}, because a trim stops at the first record that is not older`,
+    )
+  }
+  const line = isEmpty
+    ? `deleted nothing: ${target} has no records before ${end}`
+    : `deleted the records of ${target} before ${end}`
+  return { json: { partitions }, lines: [cell(line)] }
+}
+
+/** Names a record that is older than a time, if one is near the start of a range. */
+async function findOlder(
+  brokers: Brokers,
+  ranges: readonly OffsetRange[],
+  untilMs: number,
+): Promise<string | undefined> {
+  for (const range of ranges) {
+    const to = Math.min(range.to, range.from + SAMPLED_OFFSETS)
+    const { offset, timestampMs } = await findRecord(brokers, { ...range, to }, { untilMs })
+    if (timestampMs !== undefined) return `offset ${offset} of ${partitionName(range)}`
+  }
+  return undefined
 }
 
 function describe(position: Position, text: string): string {

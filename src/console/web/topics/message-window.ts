@@ -103,6 +103,13 @@ export class MessageWindow {
     return Array.from({ length: to - from }, (_, i) => this.rowAt(from + i) ?? []).flat()
   }
 
+  /** The number of loaded rows that Export and Resend omit. */
+  get uncommitted(): number {
+    const rows = this.#parts.flatMap((part) => part.rows)
+    return rows.filter(({ transaction }) => transaction === 'open' || transaction === 'aborted')
+      .length
+  }
+
   /** Whether the value of any loaded row has a schema. */
   get hasSchemas(): boolean {
     return this.#parts.some(({ rows }) => rows.some(({ value }) => value.decoded !== undefined))

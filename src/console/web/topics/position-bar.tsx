@@ -48,6 +48,9 @@ function GoTo({ times, select }: Pick<PositionBarProps, 'times' | 'select'>) {
     const at = text.trim() === '' ? OLDEST.at : parsePosition(text, nowMs)
     const fromMs = 'timeMs' in at ? at.timeMs : undefined
     const untilMs = until.trim() === '' ? undefined : parseEndTime(until, nowMs)
+    if ((untilMs ?? Infinity) < (fromMs ?? -Infinity)) {
+      throw new TypeError('The end time is before the start time')
+    }
     select({ at, direction: 'after' }, { fromMs, untilMs })
   }
   return (

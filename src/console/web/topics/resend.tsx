@@ -8,7 +8,7 @@ import { Form, TextField } from '../components/form.js'
 import { formatCount } from '../components/format.js'
 import { linkTo } from '../location.js'
 import { ResumeField } from './resume-field.js'
-import { TimeRangeNote } from './time-range.js'
+import { lateWarnings, TimeRangeNote } from './time-range.js'
 import { pathOf } from './use-messages.js'
 import { Warnings } from './warnings.js'
 
@@ -89,7 +89,7 @@ function Confirmation(props: ResendProps & { readonly preview: ResendPreview }) 
       {uncommitted > 0 && (
         <div>This omits {formatCount(uncommitted, 'record')} of open or aborted transactions.</div>
       )}
-      <Warnings warnings={preview.warnings} />
+      <Warnings warnings={[...lateWarnings(preview.late), ...preview.warnings]} />
       <ResumeField value={resume} onValue={setResume} />
       <Warnings warnings={warnings} />
     </Form>

@@ -12,6 +12,8 @@ interface SearchStatusProps {
 export const SearchStatus = ({ run, isSearching, searchOn, stop }: SearchStatusProps) => (
   <p class="tools" role="status">
     Found {formatNumber(run.count)} in {formatCount(run.scanned, 'offset')}.
+    {run.uncommitted > 0 &&
+      ` Export and Resend omit ${formatCount(run.uncommitted, 'record')} of open or aborted transactions.`}
     {run.absentFields.map((path) => ` No record tested has the field ${path}.`)}
     {run.warnings.map((warning) => ` ${warning}.`)}
     {isSearching && (

@@ -1,5 +1,5 @@
 import type { TimeRange } from '../../../client/consumer/time-range.js'
-import { formatTimestamp } from '../components/format.js'
+import { formatCount, formatTimestamp } from '../components/format.js'
 
 /** Formats the start or the end of a range, without seconds and milliseconds that are zero. */
 export const formatLimit = (timeMs: number): string =>
@@ -13,6 +13,15 @@ function describeTimes({ fromMs, untilMs }: TimeRange): string | undefined {
   }
   const start = from === undefined ? '' : `at or after ${from} and `
   return `the records with a timestamp ${start}before ${formatLimit(untilMs)}`
+}
+
+/** Returns the warning about the records that follow the position of a start time, but are older. */
+export function lateWarnings(count: number): string[] {
+  if (count === 0) return []
+  const records = formatCount(count, 'record')
+  return [
+    `This includes ${records} older than the start time. To test each record's timestamp, also enter an end time`,
+  ]
 }
 
 /** Shows the selected range above the table. */

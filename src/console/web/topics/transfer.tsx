@@ -13,7 +13,7 @@ import { formatBytes, formatCount } from '../components/format.js'
 import { saveFile } from './files.js'
 import { Import } from './import.js'
 import { Resend } from './resend.js'
-import { TimeRangeNote } from './time-range.js'
+import { lateWarnings, TimeRangeNote } from './time-range.js'
 import { bodyOf, isSearch, pathOf, type Selection } from './use-messages.js'
 import { Warnings } from './warnings.js'
 
@@ -69,6 +69,7 @@ const MAX_FILE_BYTES = 512 * 1024 * 1024
 interface Exported {
   readonly lines: string
   readonly count: number
+  readonly late: number
   readonly after: Offsets
   readonly starts: Offsets
   readonly ends: Offsets
@@ -88,7 +89,7 @@ function Export({
   const save = async () => {
     const parts: Blob[] = []
     const found = new Set<string>()
-    let [count, bytes] = [0, 0]
+    let [count, late, bytes] = [0, 0, 0]
     let next: object = { at: { edge: 'oldest' } }
     let isAtEnd = false
     let untested = NO_UNTESTED
@@ -98,6 +99,7 @@ function Export({
       parts.push(part)
       bytes += part.size
       count += response.count
+      late += response.late
       untested = mergeUntested(untested, response.untested)
       for (const warning of response.warnings) found.add(warning)
       next = { at: { offsets: response.after }, starts: response.starts }
@@ -107,7 +109,12 @@ function Export({
     if (isStopped.current) return
     saveFile(`${topic}.jsonl`, parts)
     const limit = `The export stopped after ${formatCount(count, 'record')}, at the limit of ${formatBytes(MAX_FILE_BYTES)}. To get all records, use samsa export`
-    const all = [...(isAtEnd ? [] : [limit]), ...untestedWarnings(untested, 'console'), ...found]
+    const all = [
+      ...(isAtEnd ? [] : [limit]),
+      ...lateWarnings(late),
+      ...untestedWarnings(untested, 'console'),
+      ...found,
+    ]
     setWarnings(all)
     if (all.length === 0) onClose()
   }

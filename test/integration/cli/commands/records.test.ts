@@ -109,7 +109,7 @@ t.test('--last and relative times select the newest records', async (t) => {
   t.equal(await values(broker, 'a', '--last', '9', '--from', '2 hours ago'), '58 59')
   t.equal(await values(broker, 'a', '--last', '0'), '')
   t.equal(await values(broker, 'a', '--from', '1h ago'), '59')
-  await t.rejects(values(broker, 'a', '--from', '2026-02-30'), /expected an offset/)
+  await t.rejects(values(broker, 'a', '--from', '2026-02-30'), /this date does not exist/)
 
   let out = ''
   const args = ['a', '--last', '2', '--follow', '--max', '3', '-f', '%s ']

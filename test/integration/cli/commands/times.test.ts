@@ -61,7 +61,9 @@ t.test('the commands, both APIs and the console select the same records', async 
     const file = await json('/console/api/topics/t/export', { at: { edge: 'oldest' }, times })
     t.strictSame((file.lines.match(/(?<="value":")m\d+/g) ?? []).sort(), expected.toSorted())
     t.strictSame(file.warnings, [])
-    t.equal((await json('/console/api/topics/t/resend', { times })).count, expected.length)
+    const { count, late } = await json('/console/api/topics/t/resend', { times })
+    t.strictSame([count, late], [expected.length, file.late])
+    t.equal(late, from === 25 ? 2 : 0)
   }
 })
 
@@ -125,6 +127,25 @@ t.test('a time of day is local, unless it is a plausible range of offsets', asyn
     notices: ['--from 10:30 is a range of offsets. For a time of day, write --from @10:30'],
   })
   t.strictSame(await run('consume day -o 1:10'), { lines: ['1', '2', '3'], notices: [] })
+})
+
+t.test('likely mistakes are reported', async (t) => {
+  const { run } = await start(t)
+  for (const command of ['export t', 'resend t --to t --dry-run', 'records t']) {
+    const { notices } = await run(`${command} --until 981072000000`)
+    t.match(notices.join(), /is an offset. For a timestamp, write --until @981072000000/, command)
+  }
+  const { notices } = await run(`records t --from ${iso(9)} --until ${iso(8)}`)
+  t.strictSame(notices, ['warning: --until is before --from, so no record is selected'])
+  await t.rejects(run('records t --from 2001-02-30'), { message: /this date does not exist/ })
+})
+
+t.test('a trim reports that it has deleted nothing, and that older records remain', async (t) => {
+  const { run } = await start(t)
+  const { lines, notices } = await run(`topics trim t --partition 1 --before ${iso(25)}`)
+  t.match(lines.join(), /^deleted nothing/)
+  t.match(notices.join(), /older records remain, such as offset 1 of t-1/)
+  t.strictSame((await run(`topics trim t --before ${iso(3)}`)).notices, [])
 })
 
 t.test('a missing partition is an error over either connection', async (t) => {
