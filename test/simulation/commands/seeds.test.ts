@@ -45,7 +45,9 @@ for (const [name, seed] of Object.entries(FORMER_FAILURES)) {
 
 const FORMER_VARIED_FAILURES = {
   'the probes of the other brokers lose their responses': 700699,
+  'a failed import has created its topic': 700756,
   'records are deleted during the search in another partition': 700823,
+  'another failed import has created its topic': 700945,
 }
 for (const [name, seed] of Object.entries(FORMER_VARIED_FAILURES)) {
   t.test(name, (t) => t.resolves(simulateCommand(seed)))
