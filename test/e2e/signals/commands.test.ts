@@ -160,6 +160,23 @@ t.test('an interrupted command leaves a shared pipe blocking', LINUX, async (t) 
   t.match(job.output, /^flags:\s+01$/m)
 })
 
+t.test(
+  'a group reports its commit when the reader of its pipe is interrupted too',
+  LINUX,
+  async (t) => {
+    const records = Array.from({ length: 100 }, () => ({ value: 'x'.repeat(5000) }))
+    await broker.seed({ topics: { piped: { records } } })
+    const script = '"$@" | { head -c 1 > ready; exec sleep 300; }'
+    const command = [...SAMSA, 'consume', 'piped', '-g', 'pipeline', '-b', broker.bootstrapServers]
+    const situation = { ...TERMINATED, signal: 'SIGINT', target: 'terminal' } as const
+    const job = new Job(t, situation, ['bash', '-c', script, 'bash', ...command])
+    await until(() => job.read('ready'), 'the first byte')
+    await job.interrupt()
+    await job.ended()
+    t.match(job.output, /interrupted after \d+ records?, .* reader may not have processed/)
+  },
+)
+
 t.test('the tap still exits with 0', LINUX, async (t) => {
   const command = [...SAMSA, 'tap', '--upstream', broker.bootstrapServers]
   const job = new Job(t, { ...TERMINATED, signal: 'SIGINT' }, command)

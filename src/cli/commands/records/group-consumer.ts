@@ -6,6 +6,7 @@ import type { PartitionPosition } from '../../../client/consumer/partition-posit
 import { TopicConsumer } from '../../../client/consumer/topic-consumer.js'
 import type { TopicReader } from '../../../client/consumer/topic-reader.js'
 import { EARLIEST, LATEST } from '../../../client/list-offsets.js'
+import { isStdoutFile } from '../../../env/process/stdout-file.js'
 import { addToMessage, withAdvice } from '../../../util/error-message.js'
 import { counted } from '../../../util/format.js'
 import { samsaCommand, shellOption } from '../../../util/shell-quote.js'
@@ -86,12 +87,20 @@ export class GroupConsumer {
         if (!isClosedPipe(error)) this.call.notify((error as Error).message)
         throw commitError
       })
+      if (isClosedPipe(error)) this.#reportInterruption(output, true)
       throw error
     }
     await this.#close()
+    this.#reportInterruption(output, !this.call.isTerminal && !isStdoutFile())
+  }
+
+  #reportInterruption({ count }: LimitedOutput, isPipe: boolean): void {
     if (!this.#isStopped) return
+    const next = isPipe
+      ? "The pipe's reader may not have processed the last of them. The same command continues after them; to read some again, run samsa groups reset first"
+      : 'To continue after them, repeat the command'
     this.call.notify(
-      `interrupted after ${counted(output.count, 'record')}, which group ${this.#groupId} has committed. To continue after them, repeat the command`,
+      `interrupted after ${counted(count, 'record')}, which group ${this.#groupId} has committed. ${next}`,
     )
   }
 
