@@ -75,7 +75,10 @@ export async function observe(port: number): Promise<Record<string, unknown>> {
   for (const { name, partitionCount } of (await query(port, 'topics')).topics) {
     if (!TOPICS.includes(name)) continue
     const values = (await valuesOf(port, name)).filter((value) => !isFromClient(value)).sort()
-    state[name] = { partitionCount, values, configs: await query(port, `configs topic ${name}`) }
+    // A leftover config that equals the default has no effect, so only the values count.
+    const { configs } = await query(port, `configs topic ${name} --all`)
+    const pairs = configs.map((each: { name: string; value: string }) => [each.name, each.value])
+    state[name] = { partitionCount, values, configs: Object.fromEntries(pairs) }
   }
   state.order = (await query(port, 'schemas show order')).schema
   state.billing = (await query(port, 'groups offsets billing')).offsets[0].offset

@@ -304,7 +304,7 @@ export class World {
   async #expectFailure(project: Project, result: Promise<Result>): Promise<void> {
     const { exitCode, stderr } = await result
     assert.equal(exitCode, 1, stderr)
-    if (project.running) project.running.isRestored = true
+    if (project.running) Object.assign(project.running, { isRestored: true, main: this.machine.main })
   }
 
   #mayExpire({ files, isKept, isAged }: Project): boolean {
