@@ -83,6 +83,7 @@ const CLEANUP_CONFIG = /retention|cleanup\.policy/
 
 function withDeletionCheck(form: CommandForm): CommandForm {
   if (DELETING.test(form.words)) return { ...form, deletesData: ({ has }) => !has('dry-run') }
+  if (form.options?.tombstone) return { ...form, deletesData: ({ has }) => has('tombstone') }
   if (!CONFIGURING.test(form.words)) return form
   const options = Object.keys(form.options ?? {})
   return {

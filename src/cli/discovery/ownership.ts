@@ -5,6 +5,7 @@ import { currentDirectory } from '../../env/disk/absolute-path.js'
 import { type BrokerState, dataDirectoriesOf } from './broker-record.js'
 import { DEFAULT_DATA_DIRS } from './data-directory.js'
 import { findProject, hasStandardName, type LocalProject } from './project-discovery.js'
+import { areSiblingWorktrees } from './worktrees.js'
 
 export interface Owner {
   /** The directory of a project, the path of a file that needs `--project`, or a data directory. */
@@ -45,7 +46,13 @@ export function otherOwnerOf(state: BrokerState): Owner | undefined {
   // Such a broker has neither a file nor data that another project could lose.
   if (project?.file === undefined && directories === null) return undefined
   const here = findProject()
-  if (here === undefined || belongsTo(state, here)) return undefined
+  if (here === undefined) {
+    // The branch of a worktree can lack the project file.
+    const [owner, directory] = [ownerOf(state)!, currentDirectory()]
+    const isSibling = directory !== undefined && areSiblingWorktrees(directory, owner.path)
+    return isSibling && workingDirectory !== directory ? owner : undefined
+  }
+  if (belongsTo(state, here)) return undefined
   const isStartedHere =
     workingDirectory !== undefined &&
     (workingDirectory === currentDirectory() ||

@@ -96,7 +96,15 @@ export function describeIgnoredFiles(): readonly string[] {
         sentences.push(`ignored ${override}, because there is no ${basename(path)} beside it`)
       }
     }
-    if (used !== undefined) break
+    if (used !== undefined) {
+      const nearer = findProject(start)!.directory
+      if (nearer !== directory) {
+        sentences.push(
+          `ignored ${used}, because ${findProjectData(nearer)} is the data of a nearer project. To use the file here, run samsa down, and move that directory away`,
+        )
+      }
+      break
+    }
   }
   return sentences
 }

@@ -68,7 +68,10 @@ async function projectBootstrap(
       return own === undefined || isUsable ? `${DEFAULT_HOST}:${port}` : localAddressOf(own)
     }
   }
-  if (alias !== undefined) return alias
+  if (alias !== undefined) {
+    const atAlias = own && (await findBrokerAt(bootstrapAddresses(alias), environment))
+    return atAlias && otherOwnerOf(atAlias.state) !== undefined ? localAddressOf(own) : alias
+  }
   const startedHere = await runningBrokers(
     environment,
     ({ state }) => state.workingDirectory === here,

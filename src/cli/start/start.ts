@@ -27,6 +27,7 @@ import type { LoadedSeed } from '../../harness/seed/loaded-seed.js'
 import { trackRetention } from '../../harness/seed/retention-change.js'
 import { SeedComparison } from '../../harness/seed/seed-comparison.js'
 import { loadTrackedSeed } from '../../harness/seed/seed-file.js'
+import { liftSeededLimits } from '../../harness/seed/seeded-limits.js'
 import {
   DEFAULT_MEMORY_BYTES,
   entriesOf,
@@ -162,6 +163,10 @@ async function publish(
   record: OwnRecord,
   logger: Logger,
 ): Promise<void> {
+  if (args.project?.file !== undefined && tracked && started.running) {
+    for (const change of await liftSeededLimits(started.running(), tracked))
+      logger.warn({ seed: true }, change)
+  }
   const comparison =
     tracked && started.running && (await SeedComparison.open(started.running, tracked))
   // Unlike a project file, the seeds on a command line need not describe all data.

@@ -186,3 +186,35 @@ t.test('advice inside a project names up', async (t) => {
     t.match((await machine.run('a', line)).stderr, /samsa up/, line)
   t.match((await machine.run('a', 'ps')).stderr, /samsa status/)
 })
+
+t.test(
+  "a worktree without the file, an alias and a tombstone spare another project's data",
+  async (t) => {
+    await using machine = new Machine(t, {
+      [A]: ORDERS,
+      'a/.git/worktrees/w/HEAD': '',
+      'a/w/.git': 'gitdir: ../.git/worktrees/w\n',
+      [`b/${FILE}`]: '{}',
+      'b/src/x': '',
+    })
+    machine.defaultPort = await freePort()
+    await machine.run('a', 'up')
+    const refused = { exitCode: 1, stderr: /project in \S+a, so nothing was changed/ }
+    t.match(await machine.run('a/w', 'topics delete orders'), refused)
+    t.match(await machine.run('b', 'produce orders -k a --tombstone'), refused)
+    machine.write({
+      [`b/${FILE}`]: 'port: 0',
+      'samsa/brokers.properties': 'default=localhost:9092',
+    })
+    await machine.run('b', 'up')
+    t.match(await machine.run('b/src', 'produce orders x'), { ...SILENT, stdout: /created topic/ })
+  },
+)
+
+t.test("the data of a subdirectory does not hide a parent's file silently", async (t) => {
+  await using machine = new Machine(t, { 'a/sub/x': '' })
+  machine.defaultPort = await freePort()
+  for (const line of ['up', 'down']) await machine.run('a/sub', line)
+  machine.write({ [A]: 'port: 0' })
+  t.match((await machine.run('a/sub', 'down')).stderr, /ignored \S+yaml, because \S+samsa-data is/)
+})

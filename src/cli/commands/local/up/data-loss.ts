@@ -8,6 +8,8 @@ import {
   type CleanupConfigs,
   KAFKA_CLEANUP,
 } from '../../../../harness/seed/retention-change.js'
+import type { SeedHistory } from '../../../../harness/seed/seed-record.js'
+import { isStricterLimit } from '../../../../harness/seed/seeded-limits.js'
 import type { BrokerConfig } from '../../../../metadata/config/broker-config.js'
 import { TopicConfig } from '../../../../metadata/config/topic-config.js'
 import { listed } from '../../../../util/format.js'
@@ -56,16 +58,22 @@ export async function checkCleanup(
   const data = new StoredData(path)
   const marker = readMarker(path)
   const defaults = defaultsOf(config)
-  const recorded = data.lastDefaults()
+  const hasFile = args.project?.file !== undefined
+  const history = data.history()
+  const recorded = history?.cleanup
   // A start records other defaults than Kafka's. Release 0.6 recorded none, not even those of a project file.
-  const isUnknown = !recorded && !marker && args.project?.file !== undefined
+  const isUnknown = !recorded && !marker && hasFile
   const last = { ...KAFKA_CLEANUP, ...(isUnknown && { 'retention.ms': '-1' }), ...recorded }
   const losses: Loss[] = []
   const unconfirmed: Record<string, CleanupConfigs> = {}
   for (const topic of data.topics()) {
     const seeded = seededConfigs(args, topic.name)
     const beforeSeed = { ...defaults, ...topic.overrides }
-    const after = { ...beforeSeed, ...seeded }
+    const after = {
+      ...beforeSeed,
+      ...(hasFile && liftedLimits(topic, history, defaults)),
+      ...seeded,
+    }
     const actsBeforeSeed = compacts(beforeSeed) || firstCheckMs(config) < SEED_TIME_MS
     const earlier = [marker?.unconfirmed?.[topic.id] ?? [], { ...last, ...topic.overrides }].flat()
     const changes = earlier.flatMap((before) => [
@@ -81,6 +89,25 @@ export async function checkCleanup(
     if (replaced && logs.some((log) => log.hasRecords())) unconfirmed[topic.id] = replaced
   }
   return { losses, unconfirmed }
+}
+
+/** Returns the defaults that replace the limits of an earlier seed, unless a seed sets them again. */
+function liftedLimits(
+  { name, id, overrides }: StoredTopic,
+  history: SeedHistory | undefined,
+  defaults: CleanupConfigs,
+): Partial<CleanupConfigs> {
+  const seeded = history?.topics.get(name)
+  const configs = seeded?.id === id ? seeded.configs : []
+  const lifted = CLEANUP_CONFIGS.filter((config) =>
+    configs.some(
+      ([key, value]) =>
+        key === config &&
+        overrides[config] === value &&
+        isStricterLimit(key, value, defaults[config]),
+    ),
+  )
+  return Object.fromEntries(lifted.map((config) => [config, defaults[config]]))
 }
 
 function firstCheckMs(config: BrokerConfig): number {

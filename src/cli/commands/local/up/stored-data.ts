@@ -4,7 +4,7 @@ import { basename } from 'node:path'
 import { isInternalTopic } from '../../../../broker/internal-topic.js'
 import { NodeDisk } from '../../../../env/disk/node-disk.js'
 import { CLEANUP_CONFIGS, type CleanupConfigs } from '../../../../harness/seed/retention-change.js'
-import { SeedRecord } from '../../../../harness/seed/seed-record.js'
+import { type SeedHistory, SeedRecord } from '../../../../harness/seed/seed-record.js'
 import { ConfigResourceType } from '../../../../metadata/config/resource.js'
 import { readStoredMetadata } from '../../../../metadata/stored-metadata.js'
 import {
@@ -52,12 +52,10 @@ export class StoredData {
     this.#controllers = withRole('controller')
   }
 
-  /** Returns the defaults of the last start, if they were recorded. */
-  lastDefaults(): Partial<CleanupConfigs> | undefined {
-    const records = this.#brokers.map(
-      (directory) => new SeedRecord({ disk: this.#disk, directory }),
-    )
-    return records.map(({ history }) => history?.cleanup).find((each) => each !== undefined)
+  /** Returns the defaults of the last start and the effects of its seeds, if they were recorded. */
+  history(): SeedHistory | undefined {
+    const all = this.#brokers.map((directory) => new SeedRecord({ disk: this.#disk, directory }))
+    return all.map(({ history }) => history).find((each) => each !== undefined)
   }
 
   /** Lists the users' topics. A topic appears once for each controller, because any of them can be behind. */
