@@ -23,7 +23,11 @@ complete -o default -F _samsa samsa`,
   compadd -a found || _files
 }
 compdef _samsa samsa`,
-  fish: `complete -c samsa -a '(samsa completion line (commandline -cp | string collect) 2>/dev/null)'`,
+  fish: `function __samsa_has_candidates
+  set -g __samsa_candidates (samsa completion line (commandline -cp | string collect) 2>/dev/null)
+  set -q __samsa_candidates[1]
+end
+complete -c samsa -f -n __samsa_has_candidates -a '$__samsa_candidates'`,
 }
 
 /** The command and JSON fields that list the values of each placeholder. */

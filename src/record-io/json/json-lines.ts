@@ -197,7 +197,7 @@ function sourceRecord(
 }
 
 /** The start of each line of an export. */
-const EXPORTED_LINE = /^\{"partition":\d+(,|$)/
+const EXPORTED_LINE = /^\{"partition":(\d+,|\d*$)/
 
 const isUnclosed = (text: string): boolean => new JsonSplitter(0).split(`${text}\n`).length === 0
 

@@ -46,6 +46,7 @@ export function addFailureReport(error: Error, failure: FailedWrite): void {
   if (unknown !== undefined) {
     facts.push(
       `Check the end of ${unknown.target} first: the batch that ends with ${unknown.lastPlace} may also have been written.`,
+      'It was if that record is in the partition, whose newest records samsa records shows with --partition N --last 10. If you are unsure, treat it as missing: that can duplicate the batch, but loses nothing.',
     )
   }
   addToMessage(error, facts.join(' '))

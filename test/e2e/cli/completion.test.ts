@@ -40,6 +40,8 @@ t.test('completion', options, async (t) => {
     await samsa(t, directory, 'groups', 'commit', '-b', bootstrap, '--', group, 'orders:0=0')
   }
   writeFileSync(join(directory, 'seed.yaml'), '')
+  // A file is no candidate where a group matches.
+  writeFileSync(join(directory, 'main.txt'), '')
   // The wrapper records the arguments of every other command than `completion`.
   const wrapper = `#!/bin/sh
 if [ "$1" = completion ]; then exec '${process.execPath}' '${MAIN}' "$@"; fi

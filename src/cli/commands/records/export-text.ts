@@ -1,4 +1,5 @@
-/** The last characters of every line of an export. */
+/** The first and the last characters of every line of an export. */
+const RECORD_START = '{"partition":'
 const RECORD_END = '}\n'
 
 /**
@@ -9,6 +10,7 @@ export class ExportText {
   /** The number of records that have been started. */
   count = 0
   #isRecordOpen = false
+  #isFinished = false
   /** Remains set after a failed write. */
   #isWriting = false
 
@@ -26,13 +28,14 @@ export class ExportText {
 
   async finish(): Promise<void> {
     await this.#write('')
+    this.#isFinished = true
     this.#isRecordOpen = false
   }
 
-  /** Completes the last record after a failed read, and starts another line. */
+  /** Completes the last record, if any, after a failed read, and starts another line. */
   async abandon(): Promise<void> {
-    if (!this.#isRecordOpen || this.#isWriting) return
-    await this.#write('{')
+    if (this.#isFinished || this.#isWriting) return
+    await this.#write(RECORD_START)
     this.#isRecordOpen = false
   }
 

@@ -49,14 +49,12 @@ export async function exportTopic(call: CommandContext): Promise<CommandOutput> 
     : new SchemaCollector(async () => store.schemas, topic)
   const isStdout = STDOUT_NAMES.includes(file)
   const replacement = isStdout ? undefined : FileReplacement.open(file)
-  const isGzip = /\.gz$/i.test(file)
   // Any other file is opened only when the selection has proved valid.
   let output: FileWriter | undefined = isStdout ? stdout(call) : replacement
   const progress = new Progress(systemClock)
   const text = new ExportText(async (part) => {
     output ??= await createNamedFile(file)
-    // A gzip file can consist of several members.
-    await output.write(isGzip ? gzipSync(Buffer.from(part), { level: -1 }) : part)
+    await output.write(encoded(file, part))
   })
   const write = async (lines: readonly ExportedLine[]): Promise<void> => {
     if (lines.length === 0) return
@@ -72,6 +70,8 @@ export async function exportTopic(call: CommandContext): Promise<CommandOutput> 
   let isRunning = true
   call.onStopSignal((exitCode) => {
     if (!isRunning) return
+    // An empty output would be a complete export. This write is synchronous for a file or a pipe.
+    if (text.count === 0 && output !== undefined) void text.abandon().catch(() => {})
     void replacement?.close()
     progress.clear()
     call.printStderr(errorLine(`interrupted${describeResult()}`))
@@ -88,7 +88,7 @@ export async function exportTopic(call: CommandContext): Promise<CommandOutput> 
       warn(`The export of ${stop}. Export again when it has ended`)
     }
   } catch (error) {
-    await text.abandon().catch(() => {})
+    if (output !== undefined && !(error instanceof UsageError)) await text.abandon().catch(() => {})
     for (const warning of warnings) call.notify(`warning: ${warning}`)
     if (error instanceof Error && !(error instanceof UsageError)) {
       addToMessage(error, describeResult())
@@ -105,6 +105,10 @@ export async function exportTopic(call: CommandContext): Promise<CommandOutput> 
   const exported = text.count
   return { json: { exported, warnings }, lines: [`exported ${exported} to ${cell(file)}`] }
 }
+
+/** Compresses each part of a gzip file separately, because such a file can consist of several members. */
+const encoded = (file: string, part: string): string | Buffer =>
+  /\.gz$/i.test(file) ? gzipSync(Buffer.from(part), { level: -1 }) : part
 
 function checkOptions(call: CommandContext, file: string): void {
   if (/\.([ct]sv|ya?ml)$/i.test(file)) {

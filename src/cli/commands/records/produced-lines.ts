@@ -1,10 +1,14 @@
 import { deflateRawSync, inflateRawSync } from 'node:zlib'
+import { crc32c } from '../../../protocol/records/crc32c.js'
 import { addFailureReport, isRejection } from '../../../record-io/write/failure-report.js'
 import { resumeCommand } from '../../../record-io/write/import-command.js'
 import { UsageError } from '../../parsing/usage.js'
 
-/** The number of leading lines, a compressed list with one flag for each later line, and the topic's id. */
-const TOKEN = /^(\d{1,15})(?:\.([\w-]+))?(?:\+([\w-]+))?$/
+/**
+ * The number of leading lines, a compressed list with one flag for each later line, the topic's id, and the
+ * digest of those lines. Tokens of 0.7.0 lack the digest.
+ */
+const TOKEN = /^(\d{1,15})(?:\.([\w-]+))?(?:\+([\w-]+))?(?::([0-9a-f]{1,8}))?$/
 /** The flags cover one chunk of the input, which has far fewer lines. */
 const MAX_FLAGS = 2 ** 22
 
@@ -13,6 +17,12 @@ export interface LineBatch {
   /** The partition's name. */
   readonly target: string
   readonly lines: readonly number[]
+}
+
+export interface InputLine {
+  /** Zero-based. */
+  readonly number: number
+  readonly text: Buffer
 }
 
 /**
@@ -30,6 +40,10 @@ export class ProducedLines {
   /** The last written line, by target. */
   readonly #last = new Map<string, number>()
   #inFlight: LineBatch | undefined
+  /** The sum of the written lines' hashes; undefined if it is unknown. */
+  #digest: number | undefined = 0
+  /** The hashes of the lines that have been read, but not written. */
+  readonly #hashes = new Map<number, number>()
 
   /** @param token from the error of an earlier attempt @throws UsageError */
   constructor(
@@ -37,10 +51,11 @@ export class ProducedLines {
     token: string | undefined,
   ) {
     if (token === undefined) return
-    const [, prefix, later, topicId] = TOKEN.exec(token) ?? []
+    const [, prefix, later, topicId, digest] = TOKEN.exec(token) ?? []
     if (prefix === undefined) throw invalidToken()
     this.#prefix = Number(prefix)
     this.topicId = topicId
+    this.#digest = digest === undefined ? undefined : Number.parseInt(digest, 16)
     const flags = later === undefined ? [] : flagsOf(later)
     for (const [i, flag] of flags.entries()) if (flag) this.#later.add(this.#prefix + i)
   }
@@ -52,13 +67,35 @@ export class ProducedLines {
     return this.#prefix === 0 ? 'nothing was produced' : `lines 1 to ${this.#prefix} were produced`
   }
 
-  /** Whether lines are written that an input of this length does not have. */
-  exceeds(lineCount: number): boolean {
-    return this.#prefix > lineCount || [...this.#later].some((line) => line >= lineCount)
-  }
-
-  has(line: number): boolean {
-    return line < this.#prefix || this.#later.has(line)
+  /**
+   * Yields the lines that earlier attempts have not written, once it has read and compared all that they have.
+   *
+   * @throws Error if the token belongs to another input
+   */
+  async *unwritten(
+    batches: AsyncIterable<readonly Buffer[]>,
+  ): AsyncGenerator<readonly InputLine[]> {
+    const end = [...this.#later].reduce((max, line) => Math.max(max, line + 1), this.#prefix)
+    const expected = this.#digest
+    const held: InputLine[] = []
+    let digest = 0
+    let count = 0
+    for await (const batch of batches) {
+      for (const text of batch) {
+        const line = { number: count++, text }
+        if (line.number < this.#prefix || this.#later.has(line.number)) {
+          digest = (digest + hashOf(line)) >>> 0
+        } else {
+          this.#hashes.set(line.number, hashOf(line))
+          held.push(line)
+        }
+      }
+      if (count < end) continue
+      if (digest !== (expected ?? digest))
+        throw otherInputError('the lines that it skips have changed')
+      yield held.splice(0)
+    }
+    if (count < end) throw otherInputError('it is for a longer input')
   }
 
   /** Records the outcome of a batch. If `send` throws immediately, nothing has been sent. */
@@ -80,7 +117,11 @@ export class ProducedLines {
 
   /** Marks lines as done, without counting them. */
   skip(lines: readonly number[]): void {
-    for (const line of lines) this.#later.add(line)
+    this.#digest = this.#digestWith(lines)
+    for (const line of lines) {
+      this.#later.add(line)
+      this.#hashes.delete(line)
+    }
     while (this.#later.delete(this.#prefix)) this.#prefix++
   }
 
@@ -101,15 +142,33 @@ export class ProducedLines {
     })
   }
 
+  #digestWith(lines: readonly number[]): number | undefined {
+    if (this.#digest === undefined) return undefined
+    return lines.reduce((sum, line) => (sum + this.#hashes.get(line)!) >>> 0, this.#digest)
+  }
+
   #token(moreLines: readonly number[]): string {
     const later = [...this.#later, ...moreLines].map((line) => line - this.#prefix)
     const id = this.topicId === undefined ? '' : `+${this.topicId}`
-    if (later.length === 0) return `${this.#prefix}${id}`
+    const digest = this.#digestWith(moreLines)
+    const suffix = digest === undefined ? id : `${id}:${digest.toString(16)}`
+    if (later.length === 0) return `${this.#prefix}${suffix}`
     const flags = Buffer.alloc(1 + later.reduce((a, b) => Math.max(a, b)))
     for (const index of later) flags[index] = 1
-    return `${this.#prefix}.${deflateRawSync(flags).toString('base64url')}${id}`
+    return `${this.#prefix}.${deflateRawSync(flags).toString('base64url')}${suffix}`
   }
 }
+
+/** Depends on the line's number too, so that a sum of hashes changes if lines are reordered. */
+function hashOf({ number, text }: InputLine): number {
+  const mixed = Math.imul(crc32c(text) ^ Math.imul(number + 1, 0x9e3779b1), 0x85ebca6b)
+  return (mixed ^ (mixed >>> 15)) >>> 0
+}
+
+const otherInputError = (reason: string): Error =>
+  new Error(
+    `the resume token belongs to another input, because ${reason}; nothing was produced. Pass the same input from its start, or omit --resume if this input has only new lines`,
+  )
 
 function flagsOf(text: string): Buffer {
   try {

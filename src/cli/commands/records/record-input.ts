@@ -52,13 +52,28 @@ async function* oneBatch(values: readonly string[]): AsyncGenerator<readonly Buf
   yield values.map((value) => Buffer.from(value))
 }
 
-function linesOf(
+async function* linesOf(
   call: CommandContext,
   input: AsyncIterable<Buffer>,
 ): AsyncGenerator<readonly Buffer[]> {
   const warn = (problem: string): void => call.printStderr(errorLine(`warning: ${problem}`))
-  return inputLines(decodeMarkedText(input, warn))
+  let count = 0
+  let hasWarned = false
+  for await (const lines of inputLines(decodeMarkedText(input, warn))) {
+    const marked: number = hasWarned ? -1 : lines.findIndex(startsWithMark)
+    if (marked >= 0) {
+      hasWarned = true
+      warn(
+        `line ${count + marked + 1} starts with a byte order mark, which is stored. If several files were concatenated, produce each separately`,
+      )
+    }
+    count += lines.length
+    yield lines
+  }
 }
+
+const startsWithMark = (line: Buffer): boolean =>
+  line[0] === 0xef && line[1] === 0xbb && line[2] === 0xbf
 
 async function* fileLines(call: CommandContext, file: string): AsyncGenerator<readonly Buffer[]> {
   try {

@@ -21,7 +21,7 @@ import { cell } from '../../terminal/table.js'
 import { errorLine, isStdinTerminal } from '../../terminal/terminal.js'
 import { notifyRepeated } from '../common/common-options.js'
 import { InterruptedError, interruptible } from './guarded-write.js'
-import { ProducedLines } from './produced-lines.js'
+import { type InputLine, ProducedLines } from './produced-lines.js'
 import { blankLineTest, inputBatches, lineSplitter, notifyReplacedBytes } from './record-input.js'
 import { notifyKcatPartitioner } from './spelling-notices.js'
 import { plainValueWarnings } from './subject-warning.js'
@@ -209,9 +209,9 @@ async function produce(
   if (written.topicId !== undefined) await requireSameTarget(call, written.topicId)
   const producer = new ReportingProducer(call, await call.operations(), topic!, written)
   let hasPlainValues = false
-  let lineCount = 0
-  const writeLines = async (lines: readonly number[], texts: readonly Buffer[]): Promise<void> => {
-    const records = await convert(texts).catch((error) => {
+  const writeLines = async (input: readonly InputLine[]): Promise<void> => {
+    const lines = input.map(({ number }) => number)
+    const records = await convert(input.map(({ text }) => text)).catch((error) => {
       if (!(error instanceof InvalidValueError)) throw error
       const place = `${unit} ${lines[error.index]! + 1}`
       throw new Error(`${place}: ${error.message}; ${written.summary}`, { cause: error })
@@ -224,17 +224,12 @@ async function produce(
     await producer.write(seeds, lines)
     hasPlainValues ||= records.some(isPlainValue)
   }
-  for await (const batch of reportingInput(call, written)) {
-    const first = lineCount
-    lineCount += batch.length
-    const textOf = (line: number): Buffer => batch[line - first]!
-    const unwritten = batch.map((_, i) => first + i).filter((line) => !written.has(line))
-    const lines = unwritten.filter((line) => !isBlank(textOf(line)))
-    if (lines.length > 0) await writeLines(lines, lines.map(textOf))
-    written.skip(unwritten.filter((line) => isBlank(textOf(line))))
+  for await (const unwritten of written.unwritten(reportingInput(call, written))) {
+    const lines = unwritten.filter(({ text }) => !isBlank(text))
+    if (lines.length > 0) await writeLines(lines)
+    written.skip(unwritten.filter(({ text }) => isBlank(text)).map(({ number }) => number))
   }
   await producer.finish()
-  if (written.exceeds(lineCount)) throw new Error('the resume token belongs to a longer input')
   const warnings = hasPlainValues ? await plainValueWarnings(call, topic!) : []
   for (const warning of warnings) call.notify(`warning: ${warning}`)
   return producer

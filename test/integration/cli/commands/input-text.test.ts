@@ -116,6 +116,7 @@ t.test('produce warns about input that it stores differently than a user may exp
   t.match(await warning(gzipSync('a\n')), /warning: .*compressed with gzip.*decompress it first/)
   t.match(await warning(Buffer.from('text\n', 'utf16le')), /warning: .*UTF-16/)
   t.equal(await warning(Buffer.from('\0\0\0\0\x01a\0\xff\n', 'latin1')), '')
+  t.match(await warning(Buffer.from(`${BOM}a\n${BOM}b\n`)), /line 2 starts with a byte order mark/)
   const { stderr } = await samsa(['produce', newTopic(), 'x', '-k', '\ufffd', '-H', 'h=\ufffd'])
   t.match(stderr, /warning: U\+FFFD in --key and --header/)
   t.match(await samsa(['produce', 't', '--file', directory]), { exitCode: 1, stderr: /directory/ })
@@ -149,6 +150,11 @@ t.test('Ctrl-C reports the produced lines while stdin is open', async (t) => {
   const { exitCode, stderr } = await running
   t.equal(exitCode, 130)
   const token = /2 of the records were written.*--resume (\S+)/s.exec(stderr)![1]!
+  for (const other of ['a:7\n\nb:2\nc:3\n', 'b:2\n\na:1\nc:3\n', 'a:1\n']) {
+    const input = () => chunksOf(Buffer.from(other), 2)
+    const refused = await samsa(['produce', topic, '-K', ':', '--resume', token], { input })
+    t.match(refused, { exitCode: 1, stderr: /belongs to another input/ })
+  }
   const input = () => chunksOf(Buffer.from('a:1\n\nb:2\nc:3\n'), 100)
   await samsa(['produce', topic, '-K', ':', '--resume', token], { input })
   t.strictSame((await stored(topic)).join(' '), 'a,1 b,2 c,3')
@@ -200,6 +206,14 @@ t.test('an export that has ended early is not imported', async (t) => {
   const trimmed = await samsa(['import', newTopic(), fileWith(whole.subarray(0, -1))])
   t.match(trimmed, { exitCode: 0, stdout: /imported 4/ })
   t.notMatch(trimmed.stderr, /warning/)
+})
+
+t.test('an export that fails before its first record is not empty', async (t) => {
+  const source = newTopic()
+  await samsa(['produce', source, 'a'])
+  await broker.faults.error('Fetch', 'TOPIC_AUTHORIZATION_FAILED', { times: 1 }).ready
+  const { stdout } = await samsa(['export', source])
+  t.match(await samsa(['import', 'never', fileWith(stdout)]), { exitCode: 1, stderr: /incomplete/ })
 })
 
 t.test('the advice for a document with one element per line loads its elements', async (t) => {
