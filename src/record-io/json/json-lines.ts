@@ -142,7 +142,7 @@ function recordParser(topicOf: TopicOf, { timestampUnit }: RowOptions, doubt: Do
     timestamps.checkRecord(`${place}: the record`, time.text, isTypical, doubt)
   }
   return (item) => {
-    const [place, json] = [placeOf(item), parseItem(item)]
+    const [place, json] = [placeOf(item), parseItem(item, isExport)]
     try {
       if (timestampUnit) return recordsIn(place, withMilliseconds(place, json), topicOf)
       // An unknown field is reported before an unclear unit, because the row is then no record.
@@ -201,15 +201,18 @@ const EXPORTED_LINE = /^\{"partition":(\d+,|\d*$)/
 
 const isUnclosed = (text: string): boolean => new JsonSplitter(0).split(`${text}\n`).length === 0
 
-/** @throws TypeError with the line and column */
-export function parseItem(item: JsonItem): Json {
+/**
+ * @param followsExport whether an earlier row has shown that the file is an export
+ * @throws TypeError with the line and column
+ */
+export function parseItem(item: JsonItem, followsExport = false): Json {
   const { text, line, column, isLine, gaps } = item
   try {
     return parseJson(text, EXACT_JSON)
   } catch (error) {
     if (!(error instanceof JsonError)) throw error
     // As text, the lines of an export would be stored with their envelopes.
-    const isExport = EXPORTED_LINE.test(text) || (line > 1 && '{"partition":'.startsWith(text))
+    const isExport = followsExport || EXPORTED_LINE.test(text)
     if (isExport && item.isUnterminated && isUnclosed(text)) {
       throw new TypeError(
         `the export is incomplete, because it ends within line ${line}. Export the topic again, or remove that line to load the other records`,
