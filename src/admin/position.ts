@@ -45,10 +45,11 @@ export async function previewPosition(
   bounds: OffsetRange,
   position: Position,
 ): Promise<SearchResult> {
-  const resolved = await resolvePosition(brokers, bounds, position)
+  const options = { toleratesErrors: true }
+  const resolved = await resolvePosition(brokers, bounds, position, options)
   if ('timeMs' in position) return resolved
-  const { timestampMs } = await findRecord(brokers, { ...bounds, from: resolved.offset }, {})
-  return timestampMs === undefined ? resolved : { ...resolved, timestampMs }
+  const next = await findRecord(brokers, { ...bounds, from: resolved.offset }, {}, options)
+  return { ...next, offset: resolved.offset }
 }
 
 /** Returns the log start offset and the high watermark of each partition. @throws KafkaError */
@@ -73,10 +74,16 @@ export async function boundsOf(
 export const clampWarning = (partition: string, requested: number, offset: number): string =>
   `offset ${requested} is outside ${partition}; using ${offset}`
 
-/** Returns the warning that the search for a time has stopped early, if it has. */
-export const searchWarning = (
+/** Returns the warning that the search for a time, or for the timestamp of a preview, has stopped early. */
+export function searchWarning(
   partition: TopicPartition,
+  position: Position,
   { offset, obstacle }: SearchResult,
-): string | undefined =>
-  obstacle &&
-  `offset ${offset} of ${partitionName(partition)} may be before the first record of that time, because the records cannot be read: ${obstacle}`
+): string | undefined {
+  if (obstacle === undefined) return undefined
+  const problem =
+    'timeMs' in position
+      ? 'may be before the first record of that time'
+      : 'has an unknown timestamp'
+  return `offset ${offset} of ${partitionName(partition)} ${problem}, because the records cannot be read: ${obstacle}`
+}

@@ -26,6 +26,8 @@ export interface SearchOptions {
   readonly isolation?: Isolation | undefined
   /** Makes the search fail if the topic is recreated. */
   readonly topicId?: string | undefined
+  /** Makes every error of a fetch an obstacle, for a caller that reports it and needs no records. */
+  readonly toleratesErrors?: boolean
 }
 
 export interface SearchResult {
@@ -100,7 +102,7 @@ export async function findRecord(
   brokers: SearchedBrokers,
   range: OffsetRange,
   times: TimeRange,
-  { isolation = 'read_committed', topicId }: SearchOptions = {},
+  { isolation = 'read_committed', topicId, toleratesErrors }: SearchOptions = {},
 ): Promise<SearchResult> {
   let found: SearchResult | undefined
   const stopAt = (offset: number, obstacle: string): void => {
@@ -130,7 +132,8 @@ export async function findRecord(
     }
     stopAt(scan.offset, `the leader returns no records at offset ${scan.offset}`)
   } catch (error) {
-    if (!(error instanceof KafkaError && UNREADABLE.has(error.code))) throw error
+    if (!(error instanceof KafkaError && (toleratesErrors || UNREADABLE.has(error.code))))
+      throw error
     stopAt(scan.offset, error.message)
   }
   return found!

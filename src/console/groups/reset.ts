@@ -48,7 +48,7 @@ export async function planReset(
     }
     const bounds = { topic, partition, from: known.logStartOffset, to: known.highWatermark }
     const found = await previewPosition(brokers, bounds, target)
-    const warning = searchWarning(bounds, found)
+    const warning = searchWarning(bounds, target, found)
     const current = committed.find((each) => each.topic === topic && each.partition === partition)
     steps.push({
       topic,

@@ -50,18 +50,20 @@ t.test('a time after all records needs no fetch', (t) =>
   }),
 )
 
-t.test('without the Read permission, a trim keeps too much, and warns', (t) =>
-  CommandCluster.run(1, async (cluster) => {
-    const { topic, time } = await createTopic(cluster)
-    cluster.hooks.add((api, exchange) =>
-      api === 'Fetch' ? refuse(exchange, 'TOPIC_AUTHORIZATION_FAILED') : undefined,
-    )
-    const { exitCode, stderr } = await run(cluster, `topics trim t --before ${time}`)
-    t.equal(exitCode, 0)
-    t.match(stderr, /warning: offset 2 of t-0 may be before .*TOPIC_AUTHORIZATION_FAILED/)
-    t.equal(await idsIn(topic), 'r2,r3,r4,r5')
-  }),
-)
+for (const error of ['TOPIC_AUTHORIZATION_FAILED', 'KAFKA_STORAGE_ERROR'] as const) {
+  t.test(`with ${error} for fetches, a trim keeps too much, and a preview has no time`, (t) =>
+    CommandCluster.run(1, async (cluster) => {
+      const { topic, time } = await createTopic(cluster)
+      cluster.hooks.add((api, exchange) => (api === 'Fetch' ? refuse(exchange, error) : undefined))
+      const trim = await run(cluster, `topics trim t --before ${time}`)
+      t.equal(trim.exitCode, 0)
+      t.match(trim.stderr, new RegExp(`warning: offset 2 of t-0 may be before .*${error}`))
+      t.equal(await idsIn(topic), 'r2,r3,r4,r5')
+      const preview = await run(cluster, 'groups reset g --topic t --to earliest --dry-run')
+      t.match(preview, { exitCode: 0, stdout: /0 +2 +-/, stderr: /has an unknown timestamp/ })
+    }),
+  )
+}
 
 t.test('an open transaction causes a warning only if it hides a record of the range', (t) =>
   CommandCluster.run(1, async (cluster) => {

@@ -252,10 +252,11 @@ async function newOffsets(call: CommandContext, position: Position): Promise<New
   )
   const missing = only.find((each) => !selected.some(({ partition }) => partition === each))
   if (missing !== undefined) throw unknownPartitionError(names.join(), missing)
-  const resolve = call.has('dry-run') ? previewPosition : resolvePosition
   const offsets: NewOffset[] = []
   for (const bounds of await boundsOf(kafka.brokers, selected)) {
-    const found = await resolve(kafka.brokers, bounds, position)
+    const found = call.has('dry-run')
+      ? await previewPosition(kafka.brokers, bounds, position)
+      : await resolvePosition(kafka.brokers, bounds, position, { toleratesErrors: true })
     const { offset, timestampMs = null } = found
     if ('offset' in position && position.offset !== offset) {
       // rpk reads such a number as a time.
@@ -263,7 +264,7 @@ async function newOffsets(call: CommandContext, position: Position): Promise<New
       const advice = isTimestamp ? `. For a timestamp, write --to @${position.offset}` : ''
       call.notify(clampWarning(partitionName(bounds), position.offset, offset) + advice)
     }
-    const warning = searchWarning(bounds, found)
+    const warning = searchWarning(bounds, position, found)
     if (warning) call.notify(`warning: ${warning}`)
     offsets.push({ topic: bounds.topic, partition: bounds.partition, offset, timestampMs })
   }

@@ -72,11 +72,11 @@ const isAmbiguous = (call: CommandContext, text: string): boolean =>
   START_END.test(text) &&
   parseTimeOfDay(text, 0) !== undefined
 
-/** `10:30` is a range of offsets, unless there is an end time. `10:00` and `10:05` are not plausible ranges. */
+/** `10:30` is a range of offsets, unless there is an end time. `10:00` cannot be a range. */
 function isTimeOfDay(call: CommandContext, text: string, range: RecordRange): boolean {
   if (!isAmbiguous(call, text)) return false
   const [start, end] = text.split(':').map(Number) as [number, number]
-  return timesOf(range).untilMs !== undefined || start > end || /^0\d|:0/.test(text)
+  return timesOf(range).untilMs !== undefined || start > end
 }
 
 function parseFrom(text: string, nowMs: number): Partial<RecordRange> {

@@ -37,16 +37,17 @@ export async function trimTopic(call: CommandContext): Promise<CommandOutput> {
     // An aborted record that is newer than the time is kept too.
     const found = await resolvePosition(brokers, bounds, position, {
       isolation: 'read_uncommitted',
+      toleratesErrors: true,
     })
     if ('offset' in position && position.offset > found.offset) {
       throw new Error(
         `${partitionName(bounds)} ends at offset ${found.offset}, before ${position.offset}; nothing was deleted`,
       )
     }
-    const warning = searchWarning(bounds, found)
+    const warning = searchWarning(bounds, position, found)
     if (warning) call.notify(`warning: ${warning}`)
     partitions.push({ partition: bounds.partition, logStartOffset: found.offset })
-    kept.push({ ...bounds, from: found.offset })
+    if (!warning) kept.push({ ...bounds, from: found.offset })
     isEmpty &&= found.offset === bounds.from
   }
   const older = 'timeMs' in position && (await findOlder(brokers, kept, position.timeMs))
@@ -77,7 +78,13 @@ async function findOlder(
 ): Promise<string | undefined> {
   for (const range of ranges) {
     const to = Math.min(range.to, range.from + SAMPLED_OFFSETS)
-    const { offset, timestampMs } = await findRecord(brokers, { ...range, to }, { untilMs })
+    const options = { toleratesErrors: true }
+    const { offset, timestampMs } = await findRecord(
+      brokers,
+      { ...range, to },
+      { untilMs },
+      options,
+    )
     if (timestampMs !== undefined) return `offset ${offset} of ${partitionName(range)}`
   }
   return undefined

@@ -126,6 +126,7 @@ t.test('a time of day is local, unless it is a plausible range of offsets', asyn
     lines: [],
     notices: ['--from 10:30 is a range of offsets. For a time of day, write --from @10:30'],
   })
+  t.equal(await values('--from 2:05'), '23')
   t.strictSame(await run('consume day -o 1:10'), { lines: ['1', '2', '3'], notices: [] })
 })
 
