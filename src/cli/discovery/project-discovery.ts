@@ -4,7 +4,12 @@ import { isOwnPath, namedPathType, userIdOf } from '../../env/disk/host-files.js
 import { NodeDisk } from '../../env/disk/node-disk.js'
 import { overridePathOf } from '../../harness/project/override-path.js'
 import type { ProjectOptions } from '../../harness/project/project.js'
-import { DEFAULT_DATA_DIRS, listMarkedDirectories, readMarker } from './data-directory.js'
+import {
+  DEFAULT_DATA_DIR,
+  DEFAULT_DATA_DIRS,
+  listMarkedDirectories,
+  readMarker,
+} from './data-directory.js'
 import { DEFAULT_PORT } from './default-address.js'
 
 export const PROJECT_FILE = 'samsa.config.yaml'
@@ -54,13 +59,18 @@ export function findEnclosingProject(
   return undefined
 }
 
-/** Returns the nearest directory that has a project file, or the data of `samsa up`. */
+/** Returns the directory of the nearest project file or, without one, that of the data of `samsa up`. */
 export function findProject(
   start: string | undefined = currentDirectory(),
 ): LocalProject | undefined {
-  for (const directory of searchPath(start)) {
-    const file = acceptedFileIn(directory, start)
-    if (file !== undefined || findProjectData(directory) !== undefined) return { directory, file }
+  const file = findEnclosingProject(start)
+  if (file !== undefined) return { directory: dirname(file), file }
+  const path = [...searchPath(start)]
+  // Outside a repository, the data in a parent such as the home directory belongs to no project here.
+  for (const directory of path.some(isRepositoryRoot) ? path : path.slice(0, 1)) {
+    if (findProjectData(directory) !== undefined) return { directory, file: undefined }
+    // Neither `samsa start` nor release 0.7.0 marks its data.
+    if (namedPathType(join(directory, DEFAULT_DATA_DIR)) !== undefined) return undefined
   }
   return undefined
 }
@@ -96,15 +106,7 @@ export function describeIgnoredFiles(): readonly string[] {
         sentences.push(`ignored ${override}, because there is no ${basename(path)} beside it`)
       }
     }
-    if (used !== undefined) {
-      const nearer = findProject(start)!.directory
-      if (nearer !== directory) {
-        sentences.push(
-          `ignored ${used}, because ${findProjectData(nearer)} is the data of a nearer project. To use the file here, run samsa down, and move that directory away`,
-        )
-      }
-      break
-    }
+    if (used !== undefined) break
   }
   return sentences
 }

@@ -61,10 +61,13 @@ export async function isLocked(path: string): Promise<boolean> {
       lockByFile(path, EXCLUSIVE_LOCK[process.platform]).release()
       return false
     }
+    if (await isListening(`\0samsa-${identityOf(path)}`)) return true
     rejectIfLockedByKafka(path)
-    return (await isListening(`\0samsa-${identityOf(path)}`)) || (await hasLiveSocketFile(path))
+    return await hasLiveSocketFile(path)
   } catch (error) {
     if (error instanceof DiskError && error.code === 'ELOCKED') return true
+    // Only the abstract socket shows the lock of another user's private directory.
+    if ((error as NodeJS.ErrnoException).code === 'EACCES') return false
     // An exiting broker may have just removed the directory.
     if (!fs.existsSync(path)) return false
     throw error

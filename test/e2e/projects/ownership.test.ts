@@ -13,7 +13,7 @@ const OTHER_USER = 4321
 const needsRoot = { skip: process.getuid?.() !== 0 && 'only root can give a file to another user' }
 
 t.test('a project without a file is found from its subdirectories, and protected', async (t) => {
-  await using machine = new Machine(t, { 'a/src/x': '', [`b/${FILE}`]: '{}' })
+  await using machine = new Machine(t, { 'a/.git': '', 'a/src/x': '', [`b/${FILE}`]: '{}' })
   machine.defaultPort = await freePort()
   t.match(await machine.run('a', 'up'), SILENT)
   t.equal(readFileSync(machine.path('a/samsa-data/.gitignore'), 'utf8'), '*\n')
@@ -211,10 +211,25 @@ t.test(
   },
 )
 
-t.test("the data of a subdirectory does not hide a parent's file silently", async (t) => {
-  await using machine = new Machine(t, { 'a/sub/x': '' })
+t.test("data hides neither a parent's file nor a subdirectory's own data", async (t) => {
+  await using machine = new Machine(t, { 'a/sub/x': '', 'a/empty/x': '' })
   machine.defaultPort = await freePort()
-  for (const line of ['up', 'down']) await machine.run('a/sub', line)
-  machine.write({ [A]: 'port: 0' })
-  t.match((await machine.run('a/sub', 'down')).stderr, /ignored \S+yaml, because \S+samsa-data is/)
+  for (const line of ['start --background', 'produce own x', 'down'])
+    await machine.run('a/sub', line)
+  await machine.run('a', 'up')
+  t.match((await machine.run('a/empty', 'down')).stdout, /^no broker/, 'outside a repository')
+  await machine.run('a', 'down')
+  machine.write({ 'a/.git': '' })
+  await machine.run('a/sub', 'up')
+  t.match((await machine.run('a/sub', 'topics')).stdout, /own/)
+  await machine.run('a/sub', 'down')
+  machine.write({ [A]: `port: 0\n${ORDERS}` })
+  await machine.run('a', 'up')
+  t.match(await machine.run('a/sub', 'topics'), { ...SILENT, stdout: /orders/ })
+})
+
+t.test("down stops the broker of another file that has the project's data", async (t) => {
+  await using machine = new Machine(t, { [A]: 'port: 0', 'a/ci.yaml': 'port: 0' })
+  await machine.run('a', 'start --background --project ci.yaml')
+  t.match(await machine.run('a', 'down'), { ...SILENT, stdout: /^stopped/ })
 })

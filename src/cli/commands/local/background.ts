@@ -3,7 +3,11 @@ import { NodeDisk } from '../../../env/disk/node-disk.js'
 import { pause, systemClock } from '../../../env/time/clock.js'
 import { withAdvice } from '../../../util/error-message.js'
 import type { CommandContext, CommandForm, CommandOutput } from '../../context/command.js'
-import { type BrokerRecord, localAddressOf } from '../../discovery/broker-record.js'
+import {
+  type BrokerRecord,
+  dataDirectoriesOf,
+  localAddressOf,
+} from '../../discovery/broker-record.js'
 import {
   findProjectBroker,
   listBrokers,
@@ -170,14 +174,19 @@ async function down(call: CommandContext, project: LocalProject): Promise<Comman
     environment,
     ({ state }) => state.project?.directory === project.directory,
   )
-  // A directory without a project file has no other broker than the one of `--project`.
-  const fallback = project.file === undefined ? startedHere.at(-1) : undefined
+  // The broker of `--project` stands in for the project's if it has that data, or if there is no other file.
+  const possibleData = await possibleDataDirectories(project)
+  const fallback = startedHere.findLast(
+    ({ state }) =>
+      project.file === undefined ||
+      dataDirectoriesOf(state).some((data) => possibleData.includes(data)),
+  )
   const broker = (await findProjectBroker(project, environment)) ?? fallback
   if (broker === undefined) {
     for (const each of await backgroundBrokers(environment)) {
       if (belongsTo(each.state, project)) await each.stop()
     }
-    for (const data of await possibleDataDirectories(project)) {
+    for (const data of possibleData) {
       await requireNoUnknownBroker(data, environment)
     }
     for (const { state } of startedHere)
