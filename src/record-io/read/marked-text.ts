@@ -36,12 +36,14 @@ export async function* decodeMarkedText(
       if (!isWhole) yield* { [Symbol.asyncIterator]: () => iterator }
     }
     if (hex.startsWith('efbbbf')) return yield* chunks(start.subarray(UTF_8_MARK_BYTES))
-    if (format === undefined && startsAsUtf16(start, isWhole)) {
+    const sample = format === undefined ? utf16Sample(start, isWhole) : undefined
+    if (sample !== undefined && isEvidentlyText(sample)) {
       for await (const text of textChunks(chunks(start))) yield Buffer.from(text)
       return
     }
     if (format !== undefined) warn(describe(format.name, format.advice))
-    else if (UNMARKED_UTF_16.test(hex)) warn(describe('UTF-16 text', 'save it as UTF-8'))
+    else if (sample !== undefined || UNMARKED_UTF_16.test(hex))
+      warn(describe('UTF-16 text', 'save it as UTF-8'))
     yield* chunks(start)
   } finally {
     await iterator.return?.()
@@ -74,18 +76,24 @@ function firstLineEnd(start: Buffer): number | undefined {
   return undefined
 }
 
-/** A binary value can start with the bytes of a mark too. */
-function startsAsUtf16(start: Buffer, isWhole: boolean): boolean {
+/** Decodes the first line of an input with the mark of UTF-16. Returns undefined if that is impossible. */
+function utf16Sample(start: Buffer, isWhole: boolean): string | undefined {
   const encoding = utf16Of(start)
-  if (encoding === undefined) return false
+  if (encoding === undefined) return undefined
   const end = firstLineEnd(start)
   const sample = start.subarray(0, end ?? SAMPLE_BYTES)
   // In UTF-16, a line feed byte outside a line end is rare. Without any line end, it ends a binary line.
-  if (end === undefined && sample.length < SAMPLE_BYTES && sample.at(-1) === 0x0a) return false
+  if (end === undefined && sample.length < SAMPLE_BYTES && sample.at(-1) === 0x0a) return undefined
   try {
-    new TextDecoder(encoding, { fatal: true }).decode(sample, { stream: !isWhole })
-    return true
+    return new TextDecoder(encoding, { fatal: true }).decode(sample, { stream: !isWhole })
   } catch {
-    return false
+    return undefined
   }
 }
+
+/**
+ * A binary value can start with the bytes of a mark too, and almost any bytes are valid UTF-16. Text also has
+ * a line end or another ASCII character, and no other control characters.
+ */
+const isEvidentlyText = (sample: string): boolean =>
+  sample === '' || (/[\n -~]/.test(sample) && !/(?![\t\r\n])\p{Cc}/u.test(sample))

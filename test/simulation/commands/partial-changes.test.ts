@@ -104,6 +104,8 @@ t.test('groups commit warns about an offset that a partition does not have', (t)
       exitCode: 0,
       stderr: /^samsa: warning: offset 2 is outside t-1, which ends at 1.*\n$/,
     })
+    fail(cluster, 'DescribeConfigs', 1, 'UNKNOWN_SERVER_ERROR')
+    t.equal((await run(cluster, 'groups commit g t=1')).exitCode, 0, 'the check is optional')
   }),
 )
 

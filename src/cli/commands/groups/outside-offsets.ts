@@ -11,7 +11,8 @@ export async function outsideOffsetWarnings(
 ): Promise<string[]> {
   const warnings: string[] = []
   for (const [topic, offsets] of Object.entries(given)) {
-    const { partitions } = await operations.topic(topic)
+    // The commit does not depend on this lookup, and reports its own errors.
+    const { partitions } = await operations.topic(topic).catch(() => ({ partitions: [] }))
     for (const { partition, logStartOffset: start, logEndOffset: end } of partitions) {
       const offset = typeof offsets === 'number' ? offsets : offsets[partition]
       if (offset === undefined || start === null || end === null) continue

@@ -2,6 +2,7 @@ import { deflateRawSync, inflateRawSync } from 'node:zlib'
 import { crc32c } from '../../../protocol/records/crc32c.js'
 import { addFailureReport, isRejection } from '../../../record-io/write/failure-report.js'
 import { resumeCommand } from '../../../record-io/write/import-command.js'
+import { withAdvice } from '../../../util/error-message.js'
 import { UsageError } from '../../parsing/usage.js'
 
 /**
@@ -91,8 +92,11 @@ export class ProducedLines {
         }
       }
       if (count < end) continue
-      if (digest !== (expected ?? digest))
-        throw otherInputError('the lines that it skips have changed')
+      if (digest !== (expected ?? digest)) {
+        const unchecked = resumeCommand(this.#token([]).split(':')[0]!)
+        const error = otherInputError('the lines that it skips have changed')
+        throw withAdvice(error, `To skip those lines anyway, ${unchecked}`)
+      }
       yield held.splice(0)
     }
     if (count < end) throw otherInputError('it is for a longer input')

@@ -105,7 +105,14 @@ t.test('only a byte order mark changes the input, wherever its chunks end', asyn
     ),
     { seed: 1, numRuns: 1000 },
   )
-  for (const hex of ['fffe0a', 'fffe610a', 'fffe00d86100', 'fffe0000']) {
+  for (const hex of [
+    'fffe0a',
+    'fffe610a',
+    'fffe00d86100',
+    'fffe0000',
+    'fffe0102',
+    'fffe01020a616263640a6566',
+  ]) {
     t.equal((await decoded(Buffer.from(hex, 'hex'), 64)).toString('hex'), hex, 'it is not UTF-16')
   }
 })
@@ -155,6 +162,10 @@ t.test('Ctrl-C reports the produced lines while stdin is open', async (t) => {
     const refused = await samsa(['produce', topic, '-K', ':', '--resume', token], { input })
     t.match(refused, { exitCode: 1, stderr: /belongs to another input/ })
   }
+  const changed = { input: () => chunksOf(Buffer.from('a:7\n\nb:2\n'), 100) }
+  const resume = (text: string) => samsa(['produce', topic, '-K', ':', '--resume', text], changed)
+  const unchecked = /anyway.*--resume (\S+)/.exec((await resume(token)).stderr)![1]!
+  t.equal((await resume(unchecked)).exitCode, 0)
   const input = () => chunksOf(Buffer.from('a:1\n\nb:2\nc:3\n'), 100)
   await samsa(['produce', topic, '-K', ':', '--resume', token], { input })
   t.strictSame((await stored(topic)).join(' '), 'a,1 b,2 c,3')
