@@ -35,7 +35,7 @@ t.test('each depth finds the same values at any chunk size', async () => {
 t.test('the rest of a document is validated, with positions in the file', async (t) => {
   const read = async (text: string): Promise<void> => {
     for await (const items of jsonItems(await openContent(text), 'documents', 'a'))
-      items.map(parseItem)
+      items.map((item) => parseItem(item))
   }
   await t.resolves(read('{"a":[]}\n{"a":[1]}'))
   for (const [text, message] of [
