@@ -164,7 +164,9 @@ async function publish(
   logger: Logger,
 ): Promise<void> {
   if (args.project?.file !== undefined && tracked && started.running) {
-    for (const change of await liftSeededLimits(started.running(), tracked))
+    // The seeds of the command line are paths.
+    const own = tracked.filter((_, index) => typeof args.seeds[index] !== 'string')
+    for (const change of await liftSeededLimits(started.running(), own, tracked.slice(own.length)))
       logger.warn({ seed: true }, change)
   }
   const comparison =

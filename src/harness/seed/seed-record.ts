@@ -25,6 +25,8 @@ export interface SeededTopic {
   readonly replicas: number
   /** The configs that any seed has set. */
   configs: [name: string, value: string][]
+  /** The names of the configs that a project file, and not `--seed`, has set last. */
+  projectConfigs?: string[]
   records?: SeededRecords | undefined
 }
 

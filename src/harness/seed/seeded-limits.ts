@@ -16,22 +16,32 @@ export const isStricterLimit = (name: string, value: string, defaultValue: strin
   LIMITS.includes(name) && limitOf(value) < limitOf(defaultValue)
 
 /**
- * Resets each such config that an earlier seed has set, if the current seeds omit it.
+ * Resets each such config that an earlier project file has set, if the current seeds omit it.
+ * @param otherSeeds those of the command line, which follow the project's
  * @returns a message for each
  */
 export async function liftSeededLimits(
   running: LocalBrokers,
-  seeds: readonly LoadedSeed[],
+  projectSeeds: readonly LoadedSeed[],
+  otherSeeds: readonly LoadedSeed[],
 ): Promise<readonly string[]> {
   const { metadata, config } = running.services
   const defaults = config.topicConfig(new Map())
-  const declared = new DeclaredState(seeds).topics
+  const own = new DeclaredState(projectSeeds).topics
+  const other = new DeclaredState(otherSeeds).topics
+  const record = new SeedRecord(running)
   const messages: string[] = []
-  for (const [topic, { id, configs }] of new SeedRecord(running).history?.topics ?? []) {
-    if (metadata.topicsByName.get(topic)?.id !== id) continue
-    for (const [name, value] of configs) {
+  for (const [topic, seeded] of record.history?.topics ?? []) {
+    if (metadata.topicsByName.get(topic)?.id !== seeded.id) continue
+    const names = new Set([
+      ...(seeded.projectConfigs ?? []),
+      ...(own.get(topic)?.configs.keys() ?? []),
+    ])
+    seeded.projectConfigs = [...names].filter((name) => !other.get(topic)?.configs.has(name))
+    for (const [name, value] of seeded.configs) {
       const isLeftover =
-        !declared.get(topic)?.configs.has(name) &&
+        seeded.projectConfigs.includes(name) &&
+        !own.get(topic)?.configs.has(name) &&
         metadata.configs(ConfigResourceType.TOPIC, topic).get(name) === value
       if (!isLeftover || !isStricterLimit(name, value, `${defaults.text(name)}`)) continue
       await new Admin(() => running).setTopicConfigs(topic, new Map(), [name])
@@ -40,5 +50,6 @@ export async function liftSeededLimits(
       )
     }
   }
+  record.trySave(running.services.logger)
   return messages
 }

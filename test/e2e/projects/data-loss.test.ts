@@ -127,7 +127,7 @@ t.test('up needs a confirmation only once to run without a file that it had', as
     rmSync(machine.path(A))
     t.match(await machine.run('a/src', 'up'), {
       exitCode: 1,
-      stderr: /samsa.config.yaml is missing/,
+      stderr: /there is no \S+samsa.config.yaml/,
     })
     for (const line of [CONFIRM, 'down', 'up'])
       t.match(await machine.run('a/src', line), { exitCode: 0 }, line)
@@ -179,4 +179,14 @@ t.test("another branch's topic retention ends with that branch", async (t) => {
   t.match(await machine.run('a', 'up'), { exitCode: 0, stderr: /^.*Removed retention.ms=.*\n$/ })
   t.notMatch((await machine.run('a', 'configs topic orders')).stdout, /retention/)
   t.equal(await countRecords(machine), 2)
+})
+
+t.test('the retention of a seed from the command line stays', async (t) => {
+  await using machine = new Machine(t, {
+    [A]: project(KEEP),
+    'a/x.yaml': 'topics: { orders: { configs: { retention.ms: 3600000 } } }',
+  })
+  for (const line of ['start --background --seed x.yaml', 'down', 'up'])
+    await machine.run('a', line)
+  t.match((await machine.run('a', 'configs topic orders')).stdout, /retention.ms +3600000/)
 })

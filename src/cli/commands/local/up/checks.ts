@@ -150,7 +150,7 @@ export async function requireNoLoss(
     const isElsewhere = namedPathType(missing) !== undefined
     const problem = isElsewhere
       ? `samsa up does not read ${missing}, which manages the data here`
-      : `${missing} is missing, but a project file has managed this data`
+      : `a project file has managed this data, but there is no ${missing}`
     const flag = hasStandardName(missing) && !isElsewhere ? '' : ` --project ${shellQuote(missing)}`
     const remedy = flag
       ? `use that file, run: samsa start --background${flag}`

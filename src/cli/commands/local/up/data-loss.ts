@@ -98,7 +98,8 @@ function liftedLimits(
   defaults: CleanupConfigs,
 ): Partial<CleanupConfigs> {
   const seeded = history?.topics.get(name)
-  const configs = seeded?.id === id ? seeded.configs : []
+  const configs =
+    seeded?.id === id ? seeded.configs.filter(([key]) => seeded.projectConfigs?.includes(key)) : []
   const lifted = CLEANUP_CONFIGS.filter((config) =>
     configs.some(
       ([key, value]) =>
