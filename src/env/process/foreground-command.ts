@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
+import fs from 'node:fs'
 import { basename, delimiter, extname, resolve } from 'node:path'
 import { namedPathType } from '../disk/host-files.js'
 import { randomUuid, systemRandom } from '../random.js'
@@ -103,15 +104,36 @@ function spawnProgram(
   env: NodeJS.ProcessEnv,
 ): ChildProcess {
   const batchFile = IS_WINDOWS ? findBatchFile(program) : undefined
-  // The command cannot inherit an ignored SIGHUP from Node, so its own session protects it.
-  const detached = !IS_WINDOWS && ignoresHangup()
-  if (batchFile === undefined) return spawn(program, args, { env, stdio: 'inherit', detached })
+  if (needsNohup(program, env)) return spawn('nohup', [program, ...args], { env, stdio: 'inherit' })
+  if (batchFile === undefined) return spawn(program, args, { env, stdio: 'inherit' })
   const line = shellLine([batchFile, ...args])
   const isExpanded = (name: string): boolean => line.toUpperCase().includes(`%${name}%`)
   if (/[\r\n]/.test(line) || Object.keys(env).some((name) => isExpanded(name.toUpperCase()))) {
     throw new Error('an argument of a batch file cannot contain a line break or a %VARIABLE%')
   }
   return spawn(line, { env, stdio: 'inherit', shell: true })
+}
+
+/**
+ * A child of Node cannot inherit an ignored SIGHUP, so nohup restores it. That of macOS fails in some sessions, and a
+ * program that cannot run gets samsa's own error.
+ */
+function needsNohup(program: string, env: NodeJS.ProcessEnv): boolean {
+  if (process.platform !== 'linux' || !ignoresHangup()) return false
+  return isRunnable(program, env) && isRunnable('nohup', env)
+}
+
+function isRunnable(program: string, { PATH = '' }: NodeJS.ProcessEnv): boolean {
+  const directories = program.includes('/') ? ['.'] : PATH.split(delimiter)
+  return directories.some((directory) => {
+    const path = resolve(directory, program)
+    try {
+      fs.accessSync(path, fs.constants.X_OK)
+      return fs.statSync(path).isFile()
+    } catch {
+      return false
+    }
+  })
 }
 
 /** Returns a program's path if it is a batch file, such as npm, which only the shell can start. */

@@ -243,6 +243,15 @@ t.test('--exit-with-parent terminates the command', async (t) => {
   await until(() => !pids.some(isAlive), 'the processes to exit')
 })
 
+t.test(
+  'the command leads no process group',
+  skipUnlessLinux("needs util-linux's setsid"),
+  async (t) => {
+    // A leader's setsid would fork, and exit with 0 immediately.
+    t.match(await exec(['setsid', ...sh('exit 3')]), { code: 3 })
+  },
+)
+
 t.test('the command has the terminal', skipUnlessLinux("needs util-linux's script"), async (t) => {
   const command = `${SAMSA} exec -- sh -ec 'test -t 0; test -t 1; read word < /dev/tty; echo got $word'`
   const result = await run('script', ['-qec', command, '/dev/null'], { cwd: empty, input: 'tea\n' })
