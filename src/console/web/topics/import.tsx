@@ -7,6 +7,7 @@ import {
   withoutTabs,
 } from '../../../record-io/read/row-options.js'
 import type { Shown } from '../../../record-io/write/import-preview.js'
+import type { LineChunk } from '../../../util/text.js'
 import type {
   CheckedFile,
   FileResult,
@@ -232,8 +233,8 @@ async function importChunks(
   resume: string,
   onStatus: (status: string) => void,
 ): Promise<readonly string[]> {
-  const send = (body: object) =>
-    post<ImportResult>(`${pathOf(topic)}/import`, { ...body, partitionByKey })
+  const send = ({ lines, firstLine }: LineChunk, body: object) =>
+    post<ImportResult>(`${pathOf(topic)}/import`, { lines, firstLine, ...body, partitionByKey })
   const warnings = new Set<string>()
   let schemas: ImportResult['schemas'] = []
   const [start, token] = (resume || '1@').split('@')
@@ -243,7 +244,7 @@ async function importChunks(
   let writingLine = 0
   try {
     for await (const chunk of linesOf(file)) {
-      const result = await send({ ...chunk, schemas, dryRun: true })
+      const result = await send(chunk, { schemas, dryRun: true })
       schemas = result.schemas
       total += result.count
       chunkStarts.add(chunk.firstLine)
@@ -257,7 +258,7 @@ async function importChunks(
       if (chunk.firstLine < startLine) continue
       writingLine = chunk.firstLine
       const isResumed = writingLine === startLine && token !== ''
-      const result = await send({ ...chunk, schemas, resume: isResumed ? token : undefined })
+      const result = await send(chunk, { schemas, resume: isResumed ? token : undefined })
       for (const warning of result.warnings) warnings.add(warning)
       produced += result.count
       onStatus(`${formatNumber(produced)} of ${formatCount(total, 'record')} produced`)
