@@ -52,6 +52,8 @@ class SchemaOptions(TypedDict, total=False):
 class RecordQuery(TypedDict, total=False):
     partition: int
     from_: int
+    from_time: Union[int, str]
+    until_time: Union[int, str]
     max: int
     isolation: Literal["read_uncommitted", "read_committed"]
     decode: bool

@@ -106,7 +106,21 @@ class GroupOffsets(_OptionalOffsetsFields):
     lag: Union[int, MaybeNone]
 
 
-class JournalEntry(TypedDict):
+class _OptionalReasonFields(TypedDict, total=False):
+    topic: str
+    partition: int
+
+
+class JournalReason(_OptionalReasonFields):
+    kind: str
+    message: str
+
+
+class _OptionalEntryFields(TypedDict, total=False):
+    reasons: list[JournalReason]
+
+
+class JournalEntry(_OptionalEntryFields):
     """A client request with its response. Both have the protocol's field names."""
 
     number: int

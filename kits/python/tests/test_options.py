@@ -33,7 +33,7 @@ def test_each_test_gets_the_options_of_its_directory(pytester):
     [
         (lambda samsa: samsa.wait_for_idle(timeout_sm=1), "timeout_sm; expected one of groups, settle_ms, "),
         (lambda samsa: samsa.wait_for_idle(timeout_ms="1s"), "timeout_ms must be an integer"),
-        (lambda samsa: samsa.records("orders", start=1), "partition, from_, max"),
+        (lambda samsa: samsa.records("orders", start=1), "partition, from_, from_time, until_time, max"),
         (lambda samsa: samsa.records("orders", from_="a"), "from_ must be"),
         (lambda samsa: samsa.fault("diskFull", client_id="a"), "diskFull fault: unknown option client_id"),
         (lambda samsa: samsa.fault("diskFull", on_call=0), "diskFull fault: on_call must be"),
