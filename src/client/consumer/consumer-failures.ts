@@ -17,10 +17,16 @@ export interface FailureSettings {
   readonly warn: (message: string) => void
 }
 
+/** The consecutive failures of one subject. */
+interface Streak {
+  readonly firstMs: number
+  lastMs: number
+  longestAttemptMs: number
+}
+
 /** Decides whether a consumer retries after an error. */
 export class ConsumerFailures {
-  /** The time of the first of each subject's consecutive failures. */
-  readonly #sinceMs = new Map<string, number>()
+  readonly #streaks = new Map<string, Streak>()
   readonly #warnings = new Set<string>()
   #excludedMs = 0
 
@@ -37,13 +43,20 @@ export class ConsumerFailures {
       return
     }
     const nowMs = this.clock.monotonicMs() - this.#excludedMs
-    const sinceMs = this.#sinceMs.get(subject) ?? nowMs
-    if (nowMs - sinceMs >= RETRY_TIMEOUT_MS) throw error
-    this.#sinceMs.set(subject, sinceMs)
+    const streak = this.#streaks.get(subject) ?? {
+      firstMs: nowMs,
+      lastMs: nowMs,
+      longestAttemptMs: 0,
+    }
+    this.#streaks.set(subject, streak)
+    // The longest attempt does not count, because an unresponsive broker costs a whole request timeout.
+    streak.longestAttemptMs = Math.max(streak.longestAttemptMs, nowMs - streak.lastMs)
+    streak.lastMs = nowMs
+    if (nowMs - streak.firstMs - streak.longestAttemptMs >= RETRY_TIMEOUT_MS) throw error
   }
 
   clear(subject: string): void {
-    this.#sinceMs.delete(subject)
+    this.#streaks.delete(subject)
   }
 
   /** Extends the timeouts by a time in which the consumer could not retry. */

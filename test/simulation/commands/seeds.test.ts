@@ -48,6 +48,7 @@ const FORMER_VARIED_FAILURES = {
   'a failed import has created its topic': 700756,
   'records are deleted during the search in another partition': 700823,
   'another failed import has created its topic': 700945,
+  'a paused broker delays the retry of Metadata': 720535,
 }
 for (const [name, seed] of Object.entries(FORMER_VARIED_FAILURES)) {
   t.test(name, (t) => t.resolves(simulateCommand(seed)))
