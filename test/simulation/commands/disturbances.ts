@@ -177,6 +177,7 @@ export const TOPIC_CHANGES: Readonly<Record<string, Disturbance>> = {
       for (const partition of topic.indexes) {
         const offset = cluster.random.int(1 + (await topic.endOffset(partition)))
         await cluster.persist(() => cluster.admin.deleteRecords(topic.name, partition, offset))
+        run.deletedBefore.set(partition, offset)
       }
     })
   },

@@ -21,6 +21,8 @@ export class DisturbedRun {
   process: CommandProcess | undefined
   /** The way in which records have been removed from the topic during the run. */
   removal: 'deletion' | 'compaction' | 'recreation' | undefined
+  /** The offsets of DeleteRecords, by partition. A kill before the next checkpoint restores those records. */
+  readonly deletedBefore = new Map<number, number>()
   readonly #failures = new Map<string, RegExp>()
   readonly #warnings = new Map<string, RegExp>()
   readonly #triggers: RequestHook[] = []
@@ -110,15 +112,18 @@ export class DisturbedRun {
   /** Checks that a disturbance justifies the exit code and every line on stderr. */
   checkMessages({ exitCode, stderr }: CommandProcess, successCodes = [0]): void {
     const lines = stderr.split('\n').filter((line) => line.startsWith('samsa: '))
+    const accepted = [...this.#warnings.values()]
     if (!successCodes.includes(exitCode!)) {
       const error = lines.pop() ?? ''
       const causes = [...this.#failures.values()]
       assertInvariant(RESILIENT, causes.length > 0, () => error)
       const isNamed = causes.some((cause) => cause.test(error))
       assertInvariant(REPORTED, isNamed, () => `the cause is not named: ${error}`)
+      // A failed read can be followed by a failed commit.
+      accepted.push(...causes)
     }
     for (const line of lines) {
-      const hasCause = [...this.#warnings.values()].some((warning) => warning.test(line))
+      const hasCause = accepted.some((pattern) => pattern.test(line))
       assertInvariant(QUIET, hasCause, () => line)
     }
   }

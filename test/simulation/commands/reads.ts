@@ -236,7 +236,8 @@ class ReadCheck {
     // The position moves if compaction removes its record before the command has found it.
     const hasMoved = this.run.removal === 'compaction' && first && !this.#retained.has(first.value)
     if (hasMoved && timestamp < position!.timeMs) return true
-    if (this.#retained.has(value)) return false
+    const wasDeleted = offset < (this.run.deletedBefore.get(partition) ?? 0)
+    if (this.#retained.has(value) && !wasDeleted) return false
     if (this.run.removal === 'compaction') return true
     if (this.run.removal === 'recreation') return stderr.includes('deleted and recreated')
     const ranges = [...stderr.matchAll(/skipped offsets (\d+) to (\d+) of source-(\d+)/g)]

@@ -49,6 +49,8 @@ const FORMER_VARIED_FAILURES = {
   'records are deleted during the search in another partition': 700823,
   'another failed import has created its topic': 700945,
   'a paused broker delays the retry of Metadata': 720535,
+  'a kill restores deleted records': 730143,
+  'both a read and its commit fail': 730156,
 }
 for (const [name, seed] of Object.entries(FORMER_VARIED_FAILURES)) {
   t.test(name, (t) => t.resolves(simulateCommand(seed)))
