@@ -304,7 +304,8 @@ export class World {
   async #expectFailure(project: Project, result: Promise<Result>): Promise<void> {
     const { exitCode, stderr } = await result
     assert.equal(exitCode, 1, stderr)
-    if (project.running) Object.assign(project.running, { isRestored: true, main: this.machine.main })
+    if (project.running)
+      Object.assign(project.running, { isRestored: true, main: this.machine.main })
   }
 
   #mayExpire({ files, isKept, isAged }: Project): boolean {
