@@ -125,6 +125,10 @@ const EXAMPLES: Readonly<Record<string, readonly Step[]>> = {
     step('produce', { project: 2, isNested: false }),
     step('purge', { project: 2 }),
   ],
+  'an override on a branch without the file': [
+    step('override'),
+    step('produce', { branch: 'fileless' }),
+  ],
   'another release': [step('upgrade')],
 }
 

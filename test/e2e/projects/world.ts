@@ -34,7 +34,7 @@ export interface Project {
   written: string[]
   /** The month-old values in `archive`, which has the default retention. */
   archived: string[]
-  /** Whether the data has been used without retention, and nobody has confirmed another. */
+  /** Whether the data has been used without retention, and no deletion has been confirmed since. */
   isKept: boolean
   /** Whether the data can have other records that are older than seven days. */
   isAged: boolean
@@ -220,7 +220,10 @@ export class World {
       directory,
       `produce orders ${value} --key ${value}`,
     )
-    assert.deepEqual([exitCode, stderr], [0, ''])
+    const override = this.machine.path(`${project.name}/${OVERRIDE_FILE}`)
+    const isIgnored = project.files.branch === 'fileless' && project.files.ownPort !== undefined
+    const warning = `samsa: warning: ignored ${override}, because there is no ${FILE} beside it\n`
+    assert.deepEqual([exitCode, stderr], [0, isIgnored ? warning : ''])
     project.written.push(value)
     await query(portOf(project), `produce of-the-application ${value}`)
   }

@@ -28,7 +28,7 @@ import { requireFreePorts } from './ports.js'
 
 export const CONFIRM_FLAG = 'accept-data-loss'
 
-/** What the user has asked of `samsa up`. */
+/** The options and the context of one `samsa up`. */
 export interface UpRequest {
   readonly isFresh: boolean
   /** Whether the start may delete records. */
