@@ -76,7 +76,7 @@ export class ModelClient extends Client {
     if (errorCode === ErrorCode.NONE) return true
     if (errorCode === undefined || isRetriable(errorCode) || this.isDiskFailure(errorCode))
       return false
-    if (errorCode === ErrorCode.UNKNOWN_TOPIC_ID || expected.includes(errorCode)) return false
+    if (expected.includes(errorCode)) return false
     throw new Error(`Unexpected error for ${this.name}: ${result}`)
   }
 }

@@ -198,7 +198,9 @@ export class Client {
 }
 
 const RETRIABLE: ReadonlySet<number> = new Set([
+  // A broker can learn of a new topic later than the broker that answered the Metadata request.
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+  ErrorCode.UNKNOWN_TOPIC_ID,
   ErrorCode.LEADER_NOT_AVAILABLE,
   ErrorCode.NOT_LEADER_OR_FOLLOWER,
   ErrorCode.REQUEST_TIMED_OUT,
