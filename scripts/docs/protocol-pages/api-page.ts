@@ -14,6 +14,7 @@ import type { RequestVersion } from '../../../src/traffic/decode/guess.js'
 import { fieldTable } from './fields.js'
 import { errorLink, fileOf, prose, table } from './markdown.js'
 import { ruleLink } from './rule-page.js'
+import { errorRows } from './transaction-errors.js'
 
 export const isEmpty = ({ min, max }: Versions): boolean => max < min
 
@@ -60,7 +61,7 @@ ${fieldTable(response.fields, all, reference.response.fields, page)}
 
 ## Errors
 
-${errorsText(usual)}
+${errorsText(usual)}${transactionText(api)}
 
 ## Example
 
@@ -114,6 +115,11 @@ function errorsText(usual: readonly string[][]): string {
   const general = 'Any request can also return the [general errors](error-codes.md).'
   if (usual.length === 0) return `This API has no specific errors. ${general}`
   return `${table(['error', 'meaning'], usual)}\n\n${general}`
+}
+
+function transactionText({ name }: Api): string {
+  if (!errorRows.some(({ apis }) => apis.includes(name))) return ''
+  return ' A transactional client follows [the table for transactions](exactly-once.md#errors).'
 }
 
 /** Renders the example frames as `samsa decode` prints them. */

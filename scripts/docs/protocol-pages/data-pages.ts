@@ -78,21 +78,25 @@ export async function recordBatchTable(): Promise<string> {
   const { request } = (await apiExample('Produce'))!
   const records = explainRequest(request.subarray(4)).parts.find(({ type }) => type === 'records')
   const { fields } = (await messageReference('RecordBatch'))!
-  const types = new Map(
+  const types = new Map<string, string>(
     records!.inside!.parts.map(({ path, type }) => [
       path.replace(/\[\d+\]/g, '').slice('batches.'.length),
       type,
     ]),
   )
-  const headers = { keyLength: 'varint', key: 'string', valueLength: 'varint', value: 'bytes' }
-  for (const [name, type] of Object.entries(headers))
-    types.set(`records.headers.${name}`, type as 'varint')
+  for (const parent of ['records', 'records.headers']) {
+    types.set(parent, 'sequence')
+    for (const name of ['key', 'value']) {
+      types.set(`${parent}.${name}Length`, 'varint')
+      types.set(`${parent}.${name}`, 'raw bytes')
+    }
+  }
   return table(
     ['field', 'type', 'description'],
     Object.entries(fields).map(([path, text]) => {
       const parts = path.split('.')
       const indent = '&emsp;'.repeat(parts.length - 1)
-      return [`${indent}\`${parts.at(-1)}\``, types.get(path) ?? 'array', prose(text)]
+      return [`${indent}\`${parts.at(-1)}\``, types.get(path)!, prose(text)]
     }),
   )
 }
@@ -113,7 +117,7 @@ export async function legacyMessageTable(): Promise<string> {
     ['field', 'type', 'description'],
     Object.entries(fields).map(([name, text]) => [
       `\`${name}\``,
-      types[name] ?? 'bytes',
+      types[name] ?? 'raw bytes',
       prose(text),
     ]),
   )

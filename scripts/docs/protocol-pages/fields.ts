@@ -1,5 +1,11 @@
-import type { AnyField, Fields, WireType } from '../../../src/protocol/codec/field.js'
+import {
+  type AnyField,
+  type Fields,
+  type WireType,
+  ZERO_UUID,
+} from '../../../src/protocol/codec/field.js'
 import type { Versions } from '../../../src/protocol/codec/index.js'
+import { planStruct } from '../../../src/protocol/codec/plan.js'
 import { prose, table } from './markdown.js'
 
 type Texts = { readonly [path: string]: string }
@@ -10,14 +16,24 @@ type Texts = { readonly [path: string]: string }
  * @param all the versions that the message has
  */
 export function fieldTable(fields: Fields, all: Versions, texts: Texts, page: string): string {
-  const rows = (fields: Fields, all: Versions, parent: string, depth: number): string[][] =>
+  const rows = (
+    fields: Fields,
+    all: Versions,
+    parent: string,
+    depth: number,
+    isInTagged = false,
+  ): string[][] =>
     Object.entries(fields).flatMap(([name, field]) => {
       const path = parent === '' ? name : `${parent}.${name}`
       const element = elementOf(field.type)
       const own = overlap(all, field.modifiers.versions)
-      const inside = element.kind === 'struct' ? rows(element.fields, own, path, depth + 1) : []
+      const isTagged = isInTagged || field.modifiers.tag !== undefined
+      const isTaggedStruct = isTagged && field.type.kind === 'struct'
+      const inside =
+        element.kind === 'struct' ? rows(element.fields, own, path, depth + 1, isTaggedStruct) : []
+      const text = `${texts[path] ?? ''}${isTagged ? defaultText(field) : ''}`
       const indent = '&emsp;'.repeat(depth)
-      const cells = [typeText(field), versionText(field, all), prose(texts[path] ?? '', page)]
+      const cells = [typeText(field), versionText(field, all), prose(text, page)]
       return [[`${indent}\`${name}\``, ...cells], ...inside]
     })
   const found = rows(fields, all, '', 0)
@@ -29,6 +45,16 @@ export function fieldTable(fields: Fields, all: Versions, texts: Texts, page: st
     )
   }
   return table(['field', 'type', 'versions', 'description'], found)
+}
+
+/** Returns '' for an array or struct with the usual default, which types.md describes. */
+function defaultText(field: AnyField): string {
+  const { fallback } = planStruct({ field }, 0, true).fields[0]!
+  if (fallback === undefined) return ''
+  // The codec represents the largest int64 as the largest safe integer.
+  if (fallback === Number.MAX_SAFE_INTEGER) return ` Default: ${2n ** 63n - 1n}.`
+  if (fallback === ZERO_UUID) return ' Default: all zeros.'
+  return ` Default: ${fallback === '' ? 'empty' : String(fallback)}.`
 }
 
 const elementOf = (type: WireType): WireType =>

@@ -7,6 +7,7 @@ import {
 import { otherMessages } from '../../../src/protocol/reference/messages.js'
 import { apiPage, rangeOf } from './api-page.js'
 import { errorPage, legacyMessageTable, messageSections, recordBatchTable } from './data-pages.js'
+import { exactlyOncePage } from './exactly-once-page.js'
 import { fileOf, prose, table } from './markdown.js'
 import { rulePage } from './rule-page.js'
 import * as intros from './texts.js'
@@ -18,6 +19,7 @@ export async function protocolPages(): Promise<ReadonlyMap<string, string>> {
   for (const api of apis.values()) pages.set(fileOf(api.name), await apiPage(api))
   pages.set('types.md', intros.types)
   pages.set('rules.md', await rulePage(intros.rules))
+  pages.set('exactly-once.md', exactlyOncePage())
   pages.set('terms.md', await termPage())
   pages.set('conversations.md', await conversationPage())
   pages.set(

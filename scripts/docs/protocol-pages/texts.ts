@@ -13,6 +13,7 @@ captured bytes, and generated the examples on these pages.
 | --- | --- |
 | [conversations](conversations.md) | the request flows for producing, consuming and authenticating |
 | [rules](rules.md) | how clients and brokers behave: sequence numbers, fetch offsets and sessions, rebalances, transactions, index files |
+| [exactly-once processing](exactly-once.md) | the loop of a transactional client, and its action after each error of each API |
 | [terms](terms.md) | a glossary: epoch, coordinator, high watermark and more |
 | [types](types.md) | integers, strings, arrays, compact types, tagged fields |
 | [headers](headers.md) | request and response headers |
@@ -67,6 +68,7 @@ Fixed-width numbers are big-endian.
 | \`string\` | An \`int16\` length in bytes, then UTF-8. Length -1 means null. |
 | \`bytes\`, \`records\` | An \`int32\` length, then the bytes. Length -1 means null. |
 | \`array\` | An \`int32\` element count, then the elements. Count -1 means null. |
+| \`raw bytes\`, \`sequence\` | Bytes or elements without a prefix. An earlier field has their length or count. Only [record batches](record-batches.md) use these types. |
 | \`struct\` | Its fields in order. A nullable struct starts with a marker byte: 1 if present, -1 if null. |
 | unsigned varint | 7 bits per byte, least significant group first; the high bit indicates that another byte follows. 300 is \`ac 02\`. Compact lengths and tags use it, without zigzag encoding. |
 | \`varint\`, \`varlong\` | An unsigned varint of the zigzag-encoded value. Zigzag encoding maps 0, -1, 1, -2, 2 to 0, 1, 2, 3, 4, which keeps small negative numbers short. |
@@ -86,16 +88,19 @@ as an unsigned varint of the length plus one. 0 means null, and 1 means empty.
 
 In flexible versions, every struct and the message itself end with a section of tagged fields. It is usually empty, which
 takes a single zero byte. Otherwise it contains the number of fields, followed by the tag, size in bytes and value of each.
-The count, tags and sizes are unsigned varints.
+The count, tags and sizes are unsigned varints. Write the fields in ascending order of their tags.
 
 A tagged field is omitted when it has its default value, and receivers skip tags that they do not know. This lets Kafka add
-fields without a new version. The field tables show them as \`tag 0\`, \`tag 1\` and so on in the versions column.
+fields without a new version. The field tables show them as \`tag 0\`, \`tag 1\` and so on in the versions column, and
+state their defaults. The default of an array is empty, and that of a struct has the default in every field.
 
 ## Versions
 
 Each API is versioned independently. A client sends [ApiVersions](api-versions.md) once per connection, and then uses the
 highest version of each API that both sides support. The request header contains the version. The response uses the same
 version, but does not state it.
+
+Transactions are an exception: their API versions also depend on the cluster's [transaction version](rules.md#transaction-versions).
 `
 
 export const headers = `# Headers
@@ -125,6 +130,13 @@ A batch has a 61-byte header followed by its records. In a compressed batch, eve
 compressed block. The checksum excludes \`baseOffset\` and \`partitionLeaderEpoch\`, so brokers can set them without reading
 the records.
 
+CRC-32C (Castagnoli, RFC 3720) is not the CRC-32 of zlib. Start with \`0xffffffff\`. For each byte, XOR it into the low 8 bits,
+and then repeat 8 times: shift right by one bit, and XOR with \`0x82f63b78\` if the bit shifted out was 1. Finally, XOR with
+\`0xffffffff\`. The ASCII text \`123456789\` gives \`0xe3069283\`.
+
+A batch is never [compact](types.md#compact-types) and has no tagged fields. The types \`raw bytes\` and \`sequence\` have no prefix
+of their own: the field before them has their length or count.
+
 The rules explain [valid batches](rules.md#valid-batches), [sequence numbers](rules.md#sequence-numbers),
 [empty batches](rules.md#empty-batches-and-gaps-after-compaction) and [partial batches](rules.md#size-limits-and-partial-batches).`
 
@@ -144,7 +156,10 @@ An error code is an \`int16\`, usually in a field named \`errorCode\`. 0 means s
 as well as errors for individual topics or partitions.
 
 Any request can return UNKNOWN_SERVER_ERROR (-1), INVALID_REQUEST (42) and UNSUPPORTED_VERSION (35). Apache Kafka clients
-automatically retry a *retriable* error until their timeout expires.`
+automatically retry a *retriable* error until their timeout expires.
+
+In a transaction, the right action also depends on the API. Follow [the table for transactions](exactly-once.md#errors) instead of
+the client behavior on this page.`
 
 export const metadataLog = `# The metadata log
 

@@ -76,17 +76,68 @@ export const conversations: readonly Conversation[] = [
   },
   {
     title: 'An application consumes, processes and produces in transactions',
-    about: 'The output records and the consumed offsets are committed atomically.',
+    about:
+      'The output records and the consumed offsets are committed atomically. This member uses the consumer protocol and transaction version 2. It commits a transaction, aborts the next one, and releases a partition during the third.',
     steps: [
-      ['FindCoordinator', 'Finds the transaction coordinator for the transactional id.'],
+      ['ApiVersions', 'Reads `transaction.version` from `finalizedFeatures`.'],
+      ['Metadata', 'Finds the ids and leaders of the input and output topics.'],
+      ['FindCoordinator', 'Finds the transaction coordinator, with `keyType` 1.'],
       [
         'InitProducerId',
-        'Obtains a producer id and epoch, and aborts any transaction that a previous instance left open.',
+        'Obtains a producer id and epoch 0, and aborts any transaction that a previous instance left open.',
       ],
-      ['Produce', 'The first batch sent to a partition adds that partition to the transaction.'],
-      ['TxnOffsetCommit', 'Adds the consumed offsets to the transaction.'],
-      ['EndTxn', 'Commits or aborts the transaction.'],
+      ['FindCoordinator', 'Finds the group coordinator, with `keyType` 0.'],
+      [
+        'ConsumerGroupHeartbeat',
+        'Joins with member epoch 0. This response or a later one assigns the partitions 0 and 1.',
+      ],
+      [
+        'ConsumerGroupHeartbeat',
+        'Acknowledges both partitions. Repeats at the heartbeat interval.',
+      ],
+      ['OffsetFetch', 'Fetches their committed offsets, with `requireStable`.'],
+      ['ListOffsets', 'Finds the earliest offset of a partition that has no committed offset.'],
+      ['Fetch', 'Reads input records, with `isolationLevel` 1.'],
+      [
+        'Produce',
+        'Writes the output with epoch 0 and sequence 0. This starts the transaction, and adds the partition to it.',
+      ],
+      [
+        'TxnOffsetCommit',
+        'Adds the next input offsets to the transaction, with the member id and member epoch.',
+      ],
+      [
+        'EndTxn',
+        'Commits, after all previous requests have succeeded. The response has producer epoch 1.',
+      ],
       ['WriteTxnMarkers', 'The coordinator requests a transaction marker in each partition.'],
+      ['Fetch', 'Reads the input of the second transaction.'],
+      [
+        'Produce',
+        'Writes with epoch 1 and sequence 0. The leader rejects the batch, for example with MESSAGE_TOO_LARGE.',
+      ],
+      ['EndTxn', 'Aborts. The response has producer epoch 2.'],
+      [
+        'OffsetFetch',
+        'Rewinds both partitions to their committed offsets. Repeats after UNSTABLE_OFFSET_COMMIT.',
+      ],
+      ['Fetch', 'Reads the same input again.'],
+      ['Produce', 'Writes smaller batches, with epoch 2 and from sequence 0.'],
+      [
+        'ConsumerGroupHeartbeat',
+        'Another member has joined, and the response assigns only partition 0. The member stops fetching partition 1, but does not acknowledge yet.',
+      ],
+      ['TxnOffsetCommit', 'Adds the offsets of both partitions, which the member still owns.'],
+      ['EndTxn', 'Commits. The response has producer epoch 3.'],
+      [
+        'ConsumerGroupHeartbeat',
+        'Acknowledges the revocation by listing only partition 0. The other member now receives partition 1, and starts at its committed offset.',
+      ],
+      ['Fetch', 'Continues with partition 0.'],
+      [
+        'ConsumerGroupHeartbeat',
+        'Leaves with member epoch -1, after the last transaction has ended.',
+      ],
     ],
   },
   {

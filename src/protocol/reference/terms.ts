@@ -58,6 +58,8 @@ export const terms: { readonly [term: string]: string } = {
   topic: 'A named stream of records, divided into partitions.',
   transaction:
     'Writes to one or more partitions that are committed or aborted together. A marker ends it in each partition, and occupies one offset.',
+  'transaction version':
+    'The level of the cluster feature `transaction.version`. From version 2, brokers add partitions to a transaction, and every transaction has its own producer epoch.',
   'under-replicated':
     'A partition whose ISR is smaller than its replication factor, which excludes the replicas that a reassignment is adding.',
 }

@@ -25,6 +25,7 @@ import {
   noDelegationTokens,
 } from './delegation-tokens.js'
 import { elections } from './elections.js'
+import { exactlyOnce } from './exactly-once.js'
 import { featureLevels } from './feature-levels.js'
 import { features } from './features.js'
 import { fetch } from './fetch.js'
@@ -122,6 +123,7 @@ export const scripts: readonly Script[] = [
   transactionMarkers,
   transactionAdmin,
   transactionTimeouts,
+  exactlyOnce,
   consumerGroups,
   consumerRebalances,
   consumerStatic,

@@ -10,6 +10,7 @@ const SLOW = [
   'authorization',
   'consumer-rebalances',
   'consumer-static',
+  'exactly-once',
   'feature-levels',
   'raft-joining',
   'share-histories',

@@ -50,7 +50,7 @@ export function errorMismatch(expected: readonly string[], response: unknown): s
 }
 
 /** Yields the error codes at every level, including fields such as `acknowledgeErrorCode`. */
-function* errorCodesIn(value: unknown): Generator<number> {
+export function* errorCodesIn(value: unknown): Generator<number> {
   if (typeof value !== 'object' || value === null) return
   for (const [name, item] of Object.entries(value)) {
     if (/errorCode$/i.test(name)) yield item

@@ -39,8 +39,9 @@ export const texts: ApiTexts = {
   ],
   request: {
     generationId:
-      'The generation of the consumer, or its member epoch with the consumer protocol. -1 skips the check.',
-    memberId: "The consumer's member id. Empty skips the check.",
+      'The generation of the consumer, or its member epoch with the consumer protocol. -1 if the client is not a member.',
+    memberId:
+      "The consumer's member id, or empty if the client is not a member. The coordinator skips its membership check only if `generationId` is also -1.",
     topics: 'The offsets to commit, by topic.',
     committedOffset:
       'The next offset to consume: the offset of the last processed record plus one.',

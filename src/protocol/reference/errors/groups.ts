@@ -26,7 +26,8 @@ export const groups = {
   ILLEGAL_GENERATION: {
     meaning: 'The generation id is not the current one.',
     cause: 'The member missed a rebalance.',
-    reaction: 'The client rejoins the group. The offsets in a rejected commit are not stored.',
+    reaction:
+      'The client rejoins the group. The offsets in a rejected commit are not stored. An open transaction must be aborted first.',
   },
   INCONSISTENT_GROUP_PROTOCOL: {
     meaning: 'The protocols of the member are incompatible with the group.',
@@ -43,7 +44,7 @@ export const groups = {
   UNKNOWN_MEMBER_ID: {
     meaning: 'The group has no member with this id.',
     cause: 'The session of the member expired, or the group no longer exists.',
-    reaction: 'The client rejoins the group as a new member.',
+    reaction: 'The client aborts any open transaction, and rejoins the group as a new member.',
   },
   INVALID_SESSION_TIMEOUT: {
     meaning: 'The session timeout is outside the range that the broker allows.',
@@ -101,7 +102,8 @@ export const groups = {
   FENCED_MEMBER_EPOCH: {
     meaning: 'The member epoch does not match the one on the coordinator.',
     cause: 'The member was removed from the group, or heartbeats were lost.',
-    reaction: 'The client abandons its partitions and rejoins with epoch 0.',
+    reaction:
+      'The client aborts any open transaction, abandons its partitions and rejoins with epoch 0.',
   },
   UNRELEASED_INSTANCE_ID: {
     meaning: 'Another member still uses this `group.instance.id`.',
@@ -117,7 +119,8 @@ export const groups = {
     meaning: 'The member epoch is stale.',
     cause:
       'The coordinator bumped the epoch, and the member has not yet received it in a heartbeat.',
-    reaction: 'The client retries with the new epoch after the next heartbeat.',
+    reaction:
+      'After OffsetCommit or OffsetFetch, the client retries with the epoch from the next heartbeat. After TxnOffsetCommit, it aborts the transaction and rewinds, because a retry can duplicate records.',
   },
   FENCED_STATE_EPOCH: {
     meaning: 'The state of the share partition has been reinitialized.',

@@ -6,17 +6,19 @@ export const transactions = {
     meaning: 'The producer epoch is stale.',
     cause:
       'A new instance with this `transactional.id` has started, or the transaction timed out and was aborted.',
-    reaction: 'The client requests a new epoch with InitProducerId, or stops.',
+    reaction:
+      'After Produce, a transactional client aborts the transaction, and continues only if the abort succeeds. After other requests, it stops.',
   },
   INVALID_TXN_STATE: {
     meaning: 'The operation is not valid in the current transaction state.',
-    cause: 'For example, the producer commits a transaction that it has not started.',
-    reaction: 'The client reports the error, which usually indicates a bug in the client.',
+    cause: 'The producer commits a transaction that it has not started, or that has timed out.',
+    reaction: 'After Produce, the client aborts the transaction. After other requests, it stops.',
   },
   INVALID_PRODUCER_ID_MAPPING: {
     meaning: 'The producer id does not belong to this transactional id.',
     cause: 'The transactional id expired on the coordinator (`transactional.id.expiration.ms`).',
-    reaction: 'The client requests a new producer id with InitProducerId, or stops.',
+    reaction:
+      'The client stops. Another instance may have used the transactional id in the meantime, so continuing with a new producer id can duplicate records.',
   },
   INVALID_TRANSACTION_TIMEOUT: {
     meaning: 'The transaction timeout is outside the range that the broker allows.',
@@ -48,6 +50,6 @@ export const transactions = {
     meaning: 'The transaction can no longer be committed.',
     cause: 'An operation in the transaction failed permanently.',
     reaction:
-      'The client aborts the transaction and starts a new one. The producer remains usable.',
+      'The client aborts the transaction, returns to its committed offsets, and starts a new one. The producer remains usable.',
   },
 } satisfies ErrorTexts

@@ -11,7 +11,7 @@ export const recordBatches: MessageTexts = {
       batchLength: 'The number of bytes in the batch after this field.',
       partitionLeaderEpoch: 'The leader epoch in which the batch was appended. The broker sets it.',
       magic: 'The format version: 2.',
-      crc: 'The CRC-32C of the rest of the batch. The preceding fields can change without recomputing it.',
+      crc: 'The CRC-32C of the bytes from `attributes` to the end of the batch. The preceding fields can change without recomputing it.',
       attributes:
         'A bit field. Bits 0 to 2: compression (0 none, 1 gzip, 2 snappy, 3 lz4, 4 zstd). Bit 3: the timestamp type is LogAppendTime. Bit 4: transactional. Bit 5: control batch. Bit 6: `baseTimestamp` is the delete horizon for tombstones.',
       lastOffsetDelta:
@@ -43,7 +43,7 @@ export const recordBatches: MessageTexts = {
       'records.headersCount': 'The number of headers.',
       'records.headers': 'Key-value pairs attached to the record.',
       'records.headers.keyLength': 'The length of the header name in bytes.',
-      'records.headers.key': 'The header name.',
+      'records.headers.key': 'The header name, in UTF-8.',
       'records.headers.valueLength':
         'The length of the header value in bytes, or -1 if it is null.',
       'records.headers.value': 'The header value.',

@@ -68,7 +68,7 @@ export const groups: RuleChapter = {
         'To join, send epoch 0, a subscription, `rebalanceTimeoutMs` and a `topicPartitions` array that is empty, not null. Since version 1, the client also generates its `memberId`. Otherwise the error is INVALID_REQUEST. Epoch -1 leaves the group.',
         'In later requests, a null field means no change. So does a null `assignment` in a response. Any other `assignment` is the complete set of partitions that the member may own.',
         'Acknowledge an assignment by sending the owned partitions in `topicPartitions`. Until a member has acknowledged a revocation, its epoch does not advance, and no other member gets those partitions. It is removed after the rebalance timeout.',
-        'After FENCED_MEMBER_EPOCH or UNKNOWN_MEMBER_ID, release all partitions and join with epoch 0. The previous epoch is accepted if the request lists only partitions that are still assigned, so send all fields after a lost response.',
+        'After FENCED_MEMBER_EPOCH or UNKNOWN_MEMBER_ID, release all partitions and join with epoch 0. The previous epoch is accepted if the request lists only partitions that are still assigned, so send all fields after a lost response. The coordinator then repeats the assignment.',
       ],
     },
     {
@@ -79,7 +79,7 @@ export const groups: RuleChapter = {
         [
           'A client that is not a member sends generation -1 and an empty `memberId`. This works only while the group has no members. Otherwise the error is UNKNOWN_MEMBER_ID.',
           'A classic member needs the current generation, or it gets ILLEGAL_GENERATION. It can still commit after a rebalance has started, before it rejoins. Between JoinGroup and the SyncGroup of the leader, it gets REBALANCE_IN_PROGRESS.',
-          'A member of the consumer protocol sends its member epoch, and gets UNSUPPORTED_VERSION before version 9. After STALE_MEMBER_EPOCH, retry with the epoch from the next heartbeat.',
+          'A member of the consumer protocol sends its member epoch, and gets UNSUPPORTED_VERSION before version 9. After STALE_MEMBER_EPOCH, retry with the epoch from the next heartbeat. This does not apply to a commit in a transaction, which must be aborted.',
         ],
       ],
     },
