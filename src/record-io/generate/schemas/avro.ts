@@ -1,0 +1,173 @@
+/** Converts an Avro schema to the shape of the JSON that its serializer reads. */
+import type { JsonObject } from '../../../schema-registry/avro/json.js'
+import { logicalTypeOf } from '../../../schema-registry/avro/logical-values.js'
+import { SchemaParser } from '../../../schema-registry/avro/parse.js'
+import type { RecordSchema, Schema, UnionSchema } from '../../../schema-registry/avro/schema.js'
+import { typeName } from '../../../schema-registry/avro/unions.js'
+import {
+  type TemporalType,
+  TypedScalar,
+  unitNanos,
+} from '../../../schema-registry/decoding/typed-json.js'
+import { NANOS_PER_DAY, NANOS_PER_MS } from '../../../util/iso-8601.js'
+import { JsonNumber } from '../../../util/json.js'
+import type { GeneratorSchema } from '../model.js'
+import { inclusive, integerShape } from '../values/numbers.js'
+import {
+  BOOLEAN,
+  choice,
+  computed,
+  constant,
+  fieldPath,
+  impossible,
+  memoized,
+  NULL,
+  requiredField,
+  type Shape,
+  STRING,
+  USUAL_LENGTH,
+} from '../values/shape.js'
+import { randomLetters } from '../values/strings.js'
+import { annotatedShape, PROPERTIES } from './datagen.js'
+
+/** More digits or decimal places would not make a decimal more realistic. */
+const MAX_DIGITS = 300
+
+/** @throws SyntaxError if the schema is invalid, or TypeError if an annotation is */
+export function avroShape({ source }: GeneratorSchema, warn: (warning: string) => void): Shape {
+  const parser = new SchemaParser(false)
+  for (const reference of source.references) parser.parse(reference.schema)
+  return new AvroConverter(warn).convert(parser.parse(source.schema), '')
+}
+
+class AvroConverter {
+  readonly #shapes = new Map<Schema, Shape>()
+
+  constructor(private readonly warn: (warning: string) => void) {}
+
+  convert(schema: Schema, path: string): Shape {
+    return memoized(this.#shapes, schema, () => {
+      const shape = logicalShape(schema) ?? this.#plain(schema, path)
+      return 'attributes' in schema
+        ? this.#annotated(schema, shape, schema.attributes, path)
+        : shape
+    })
+  }
+
+  #annotated(schema: Schema, shape: Shape, attributes: JsonObject, path: string): Shape {
+    const properties = attributes.get(PROPERTIES)
+    if (properties === undefined) return shape
+    return annotatedShape({ schema, shape, path, warn: this.warn }, properties)
+  }
+
+  #plain(schema: Schema, path: string): Shape {
+    switch (schema.type) {
+      case 'null':
+        return NULL
+      case 'boolean':
+        return BOOLEAN
+      case 'int':
+        return integerShape(32)
+      case 'long':
+        return integerShape(64)
+      case 'float':
+        return { kind: 'number', min: inclusive(-3.4e38), max: inclusive(3.4e38), bounds: 'type' }
+      case 'double':
+        return { kind: 'number', min: inclusive(-1e308), max: inclusive(1e308), bounds: 'type' }
+      case 'string':
+        return STRING
+      case 'bytes':
+        return randomLetters({ min: 8, max: 16 })
+      case 'fixed':
+        return randomLetters({ min: schema.size, max: schema.size })
+      case 'enum':
+        if (schema.symbols.length === 0)
+          return impossible(`the enum ${schema.name.full} has no symbols`)
+        return choice(schema.symbols.map(constant))
+      case 'array':
+        return {
+          kind: 'array',
+          items: this.convert(schema.items, `${path}[]`),
+          length: USUAL_LENGTH,
+        }
+      case 'map':
+        return {
+          kind: 'map',
+          keys: STRING,
+          values: this.convert(schema.values, `${path}[]`),
+          length: USUAL_LENGTH,
+        }
+      case 'union':
+        return this.#union(schema, (branch) => this.convert(branch, path))
+      case 'record':
+        return this.#record(schema, path)
+      case 'later':
+        return impossible(`the type ${schema.fullName} is not defined`)
+    }
+  }
+
+  #union({ branches }: UnionSchema, convert: (branch: Schema) => Shape): Shape {
+    if (branches.length === 0) return impossible('its union has no branches')
+    const isAmbiguous = branches.filter(({ type }) => type !== 'null').length > 1
+    return {
+      kind: 'union',
+      branches: branches.map((branch) => ({
+        shape: convert(branch),
+        label: isAmbiguous && branch.type !== 'null' ? typeName(branch) : undefined,
+      })),
+    }
+  }
+
+  /** An annotation of a field applies to its type, or to the branches of its union except null. */
+  #record(schema: RecordSchema, path: string): Shape {
+    const fields = schema.fields.map(({ name, type, attributes }) => {
+      const at = fieldPath(path, name)
+      const convert = (each: Schema): Shape =>
+        each.type === 'null' ? NULL : this.#annotated(each, this.convert(each, at), attributes, at)
+      return requiredField(name, type.type === 'union' ? this.#union(type, convert) : convert(type))
+    })
+    return { kind: 'object', name: schema.name.name, fields }
+  }
+}
+
+function logicalShape(schema: Schema): Shape | undefined {
+  const type = logicalTypeOf(schema)
+  switch (type) {
+    case undefined:
+      return undefined
+    case 'uuid':
+      return { kind: 'string', format: 'uuid' }
+    case 'decimal':
+      return decimalShape((schema as { readonly attributes: JsonObject }).attributes)
+    case 'big-decimal':
+      // The Avro encoding of two bytes for the digits, and of the scale 2.
+      return computed((each) => String.fromCharCode(4, each.int(1, 127), each.int(0, 255), 4))
+    case 'duration':
+      // Months, days and milliseconds, as little-endian integers.
+      return computed((each) =>
+        [11, 30, 0].map((max) => `${String.fromCharCode(each.int(0, max))}\0\0\0`).join(''),
+      )
+    default:
+      return timeShape(type as TemporalType)
+  }
+}
+
+function decimalShape(attributes: JsonObject): Shape {
+  const scale = Number(attributes.get('scale') ?? 0)
+  if (scale > MAX_DIGITS) return impossible(`its scale exceeds the limit of ${MAX_DIGITS}`)
+  const exponent = Math.min(Number(attributes.get('precision')) - scale, MAX_DIGITS)
+  const bound = (digits: bigint) => ({ value: { digits, exponent }, isExclusive: true })
+  return { kind: 'number', min: bound(-1n), max: bound(1n), scale, bounds: 'type' }
+}
+
+function timeShape(type: TemporalType): Shape {
+  const unit = unitNanos(type)
+  const format = (ms: number): TypedScalar => {
+    const nanos = BigInt(ms) * NANOS_PER_MS
+    const sinceMidnight = ((nanos % NANOS_PER_DAY) + NANOS_PER_DAY) % NANOS_PER_DAY
+    const start = type === 'date' ? nanos - sinceMidnight : nanos
+    const value = (type.startsWith('time-') ? sinceMidnight : start) / unit
+    return new TypedScalar(type, new JsonNumber(String(value)))
+  }
+  return { kind: 'time', format }
+}

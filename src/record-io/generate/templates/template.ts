@@ -1,0 +1,120 @@
+/** Reads JSON templates. A template is data: no part of it runs as code. */
+import { excerpt } from '../../../util/format.js'
+import { isArray, isObject, type Json, JsonError, parseJson } from '../../../util/json.js'
+import {
+  computed,
+  fieldError,
+  fieldPath,
+  NULL,
+  plainText,
+  requiredField,
+  type Shape,
+} from '../values/shape.js'
+import { type Call, CallError } from './call.js'
+import { fakerShape } from './faker-methods.js'
+import { OWN_METHODS } from './own-methods.js'
+
+const MAX_TEMPLATE_LENGTH = 2 ** 20
+const MAX_DEPTH = 64
+const JSON_OPTIONS = { maxDepth: MAX_DEPTH, maxNumberLength: 1000, rejectDuplicateKeys: true }
+const OPENING = /\{\{\s*([\w.$]*)\s*/y
+const CLOSING = /\s*\}\}/y
+
+/** @throws TypeError that names the field and the placeholder */
+export function templateShape(text: string): Shape {
+  if (text.length > MAX_TEMPLATE_LENGTH)
+    throw new TypeError('the template exceeds the limit of 1 MiB')
+  try {
+    return valueShape(parseJson(text.replace(/^\ufeff/, ''), JSON_OPTIONS), '')
+  } catch (error) {
+    if (!(error instanceof JsonError)) throw error
+    const advice =
+      error.kind === 'syntax' && text.includes('{{')
+        ? '. Write each placeholder in a string, and escape the quotes in it: "{{number.int({\\"max\\": 9})}}"'
+        : ''
+    throw new TypeError(`the template is not valid JSON: ${error.message}${advice}`)
+  }
+}
+
+function valueShape(json: Json, path: string): Shape {
+  if (typeof json === 'string') return textShape(json, path)
+  if (isArray(json)) {
+    const first = json.map((item, i) => valueShape(item, `${path}[${i}]`))
+    return { kind: 'array', first, items: NULL, length: { min: json.length, max: json.length } }
+  }
+  if (!isObject(json)) return { kind: 'constant', value: json }
+  const fields = [...json].map(([name, item]) => {
+    const at = fieldPath(path, name)
+    if (name.includes('{{')) throw fieldError(at, 'a field name cannot contain a placeholder')
+    return requiredField(name, valueShape(item, at))
+  })
+  return { kind: 'object', fields }
+}
+
+/** A placeholder that is the whole text keeps its type. */
+function textShape(text: string, path: string): Shape {
+  const parts: Shape[] = []
+  let at = 0
+  while (at < text.length) {
+    const start = placeholderStart(text, at)
+    if (start > at) parts.push({ kind: 'constant', value: text.slice(at, start) })
+    if (start === text.length) break
+    const { shape, end } = readPlaceholder(text, start, path)
+    parts.push(shape)
+    at = end
+  }
+  if (parts.length < 2) return parts[0] ?? { kind: 'constant', value: '' }
+  return computed((_, values) => values.map(plainText).join(''), parts)
+}
+
+/** Returns the length of the text if it has no further placeholder. In `{{{`, the first brace is text. */
+function placeholderStart(text: string, from: number): number {
+  let start = text.indexOf('{{', from)
+  if (start < 0) return text.length
+  while (text[start + 2] === '{') start++
+  return start
+}
+
+function readPlaceholder(text: string, start: number, path: string): { shape: Shape; end: number } {
+  OPENING.lastIndex = start
+  const name = OPENING.exec(text)![1]!
+  const open = OPENING.lastIndex
+  const close = text[open] === '(' ? argumentsEnd(text, open) : open
+  CLOSING.lastIndex = close
+  const isClosed = CLOSING.test(text)
+  const end = isClosed ? CLOSING.lastIndex : text.length
+  const error = (problem: string): TypeError =>
+    fieldError(path, `${excerpt(text.slice(start, end), 80)}: ${problem}`)
+  if (!isClosed || name === '') {
+    throw error(
+      'expected {{NAME}} or {{NAME(ARGUMENTS)}}. For literal braces, write {{text("{{")}}',
+    )
+  }
+  try {
+    const args = close === open ? [] : parseArguments(text.slice(open + 1, close - 1))
+    const call: Call = { name, args, error, template: (json) => valueShape(json, path) }
+    return { shape: OWN_METHODS.get(name)?.(call) ?? fakerShape(call), end }
+  } catch (cause) {
+    throw cause instanceof CallError ? error(cause.message) : cause
+  }
+}
+
+/** Returns the position after the closing parenthesis, which is the first one outside a string. */
+function argumentsEnd(text: string, open: number): number {
+  let isString = false
+  for (let at = open; at < text.length; at++) {
+    if (isString && text[at] === '\\') at++
+    else if (text[at] === '"') isString = !isString
+    else if (text[at] === ')' && !isString) return at + 1
+  }
+  return text.length
+}
+
+function parseArguments(text: string): readonly Json[] {
+  try {
+    return parseJson(`[${text}]`, JSON_OPTIONS) as readonly Json[]
+  } catch (error) {
+    if (!(error instanceof JsonError)) throw error
+    throw new CallError(`the arguments are not valid JSON: ${error.reason}`)
+  }
+}

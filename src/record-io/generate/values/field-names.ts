@@ -1,0 +1,100 @@
+/** The table of realistic values, by field name. */
+import type { Sequence } from './sequence.js'
+import { uuid } from './uuid.js'
+
+/** The values that a field's name suggests, for each type that the field may have. */
+export interface Meaning {
+  readonly text?: (sequence: Sequence) => string
+  readonly range?: readonly [min: number, max: number, decimalPlaces?: number]
+  /** Returns epoch milliseconds. */
+  readonly time?: (sequence: Sequence) => number
+  /** Whether an integer counts the records. */
+  readonly isCounter?: boolean
+}
+
+const YEAR_MS = 365.25 * 24 * 3600 * 1000
+const now = ({ nowMs }: Sequence): number => nowMs
+const birth = (sequence: Sequence): number =>
+  Math.floor(sequence.nowMs - (18 + 62 * sequence.fraction()) * YEAR_MS)
+const isoDate = (ms: number): string => new Date(ms).toISOString().slice(0, 10)
+
+export const IDENTIFIER: Meaning = { text: uuid, range: [1, 1000, 0], isCounter: true }
+
+/**
+ * Each pattern matches the last words of `type_name.field_name`. An underscore matches either separator,
+ * or none. The first match wins.
+ */
+const TABLE: readonly (readonly [string, Meaning])[] = [
+  ['(?<=\\.)id|^(.+)\\.\\1_id', IDENTIFIER],
+  ['id|uuid|guid|userid', { text: uuid, range: [1, 1000, 0] }],
+  ['e_mail(_address)?', { text: ({ faker }) => faker.internet.exampleEmail().toLowerCase() }],
+  ['(first|given)_name', { text: ({ faker }) => faker.person.firstName() }],
+  ['(last|family|sur)_name', { text: ({ faker }) => faker.person.lastName() }],
+  ['user[.]name|full_name', { text: fullName }],
+  ['user(_name)?|login', { text: ({ faker }) => faker.internet.username() }],
+  ['(product|item)(_name)?', { text: ({ faker }) => faker.commerce.productName() }],
+  ['(company|merchant|vendor|brand|store)(_name)?', { text: ({ faker }) => faker.company.name() }],
+  ['(city|town)(_name)?|location', { text: ({ faker }) => faker.location.city() }],
+  ['country_code', { text: ({ faker }) => faker.location.countryCode() }],
+  ['country(_name)?', { text: ({ faker }) => faker.location.country() }],
+  ['address_state|province|region', { text: ({ faker }) => faker.location.state() }],
+  [
+    'zip(_code)?|post(al)?_code',
+    { text: (s) => s.faker.location.zipCode(), range: [10000, 99999] },
+  ],
+  ['ip(_address)?', { text: ({ faker }) => faker.internet.ipv4() }],
+  ['street(_name)?|address', { text: ({ faker }) => faker.location.streetAddress() }],
+  ['host(_name)?|domain', { text: ({ faker }) => faker.internet.domainName() }],
+  ['file(_name)?', { text: ({ faker }) => faker.system.commonFileName() }],
+  ['name|customer|author', { text: fullName }],
+  ['(phone|mobile)(_number)?', { text: (s) => s.faker.phone.number({ style: 'international' }) }],
+  ['url|uri|link|website', { text: ({ faker }) => faker.internet.url() }],
+  ['user_agent', { text: ({ faker }) => faker.internet.userAgent() }],
+  ['currency(_code)?', { text: (s) => s.pick(['USD', 'EUR', 'GBP', 'JPY', 'CHF', 'INR']) }],
+  ['status|state', { text: (s) => s.pick(['new', 'pending', 'active', 'completed']) }],
+  ['category|department', { text: ({ faker }) => faker.commerce.department() }],
+  ['colou?r', { text: ({ faker }) => faker.color.human() }],
+  ['sku|code', { text: ({ faker }) => faker.string.alphanumeric({ length: 8, casing: 'upper' }) }],
+  ['description|comment|message|note|text|title', { text: (s) => s.faker.lorem.sentence() }],
+  ['price|amount|total|cost|balance|fee', { range: [1, 500, 2] }],
+  ['quantity|qty|count', { range: [1, 10, 0] }],
+  ['age', { range: [18, 80, 0] }],
+  ['rating|stars', { range: [1, 5, 1] }],
+  ['percent(age)?|score|humidity', { range: [0, 100, 1] }],
+  ['temp(erature)?', { range: [-10, 40, 1] }],
+  ['lat(itude)?', { range: [-90, 90, 5] }],
+  ['lon(gitude)?|lng', { range: [-180, 180, 5] }],
+  ['year', { range: [2000, 2030, 0] }],
+  ['month', { range: [1, 12, 0] }],
+  ['day', { range: [1, 28, 0] }],
+  ['hour', { range: [0, 23, 0] }],
+  ['minute|second', { range: [0, 59, 0] }],
+  ['birth(_date|_day)?|dob', { time: birth, text: (sequence) => isoDate(birth(sequence)) }],
+  ['date', { time: now, text: ({ nowMs }) => isoDate(nowMs) }],
+  ['at|ts|(date_)?time(_stamp)?(_ms)?|created|updated', { time: now }],
+]
+
+const PATTERNS = TABLE.map(([words, meaning]) => {
+  const pattern = new RegExp(`(?:^|[._])(?:${words.replaceAll('_', '[._]?')})s?$`)
+  return [pattern, meaning] as const
+})
+
+/** Longer names have the meaning of their end. */
+const MAX_NAME_LENGTH = 100
+
+function fullName({ faker }: Sequence): string {
+  return `${faker.person.firstName()} ${faker.person.lastName()}`
+}
+
+export function meaningOf(typeName: string, fieldName: string): Meaning | undefined {
+  const name = `${snakeCase(typeName)}.${snakeCase(fieldName)}`
+  return PATTERNS.find(([pattern]) => pattern.test(name))?.[1]
+}
+
+function snakeCase(name: string): string {
+  return name
+    .slice(-MAX_NAME_LENGTH)
+    .replace(/([a-z\d])([A-Z])/g, '$1_$2')
+    .replace(/[^a-z\d]+/gi, '_')
+    .toLowerCase()
+}

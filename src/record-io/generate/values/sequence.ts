@@ -1,0 +1,104 @@
+import type { Faker, Randomizer } from '@faker-js/faker'
+import { faker as english } from '@faker-js/faker/locale/en'
+import type { Json } from '../../../util/json.js'
+
+/** Returns the next value of one field. */
+export type ValueGenerator = (sequence: Sequence) => Json
+
+/** Maximum size of a generated record, in characters. */
+export const MAX_RECORD_SIZE = 2 ** 20
+/** The characters that a value counts for, in addition to its text. */
+export const VALUE_SIZE = 8
+/** Beyond this size or depth, a record gets only the parts that its schema requires. */
+const FULL_SIZE = 32 * 1024
+const FULL_DEPTH = 8
+
+/** The state of one run of a generator. A random seed determines all its values. */
+export class Sequence {
+  readonly faker: Faker
+  /** Returns a number with 0 ≤ x < 1. */
+  readonly fraction: () => number
+  /** The position of the current record, from 0. */
+  index = -1
+  /** The time of the current record, in epoch milliseconds. */
+  nowMs = 0
+  /** The estimated size of the current record so far, in characters. */
+  size = 0
+  /** The number of objects and arrays that enclose the current value. */
+  depth = 0
+  /** The number of Faker calls for the current record. */
+  calls = 0
+  /** The number of values of the current record that violated a constraint. */
+  rejections = 0
+  /** Whether a value violated a constraint, so that the next should be varied instead of realistic. */
+  isRetry = false
+  readonly #counts = new Map<object, number>()
+
+  /** @param omittedShare the share of optional fields that are null or absent */
+  constructor(
+    seed: number,
+    private readonly omittedShare = 0.1,
+  ) {
+    const randomizer = createRandomizer(seed)
+    // The package's main module, which exports the class, would load every locale.
+    const EnglishFaker = english.constructor as typeof Faker
+    this.faker = new EnglishFaker({ locale: english.rawDefinitions, randomizer })
+    this.faker.setDefaultRefDate(() => new Date(this.nowMs))
+    this.fraction = randomizer.next
+  }
+
+  startRecord(nowMs: number): void {
+    this.index++
+    this.nowMs = nowMs
+    this.size = 0
+    this.depth = 0
+    this.calls = 0
+    this.rejections = 0
+    this.isRetry = false
+  }
+
+  /** Whether optional parts must be left out, which ends recursion. */
+  get isFull(): boolean {
+    return this.depth > FULL_DEPTH || this.size > FULL_SIZE
+  }
+
+  /** Decides whether an optional field is null or absent. */
+  omits(): boolean {
+    return this.fraction() < (this.isRetry ? 0.5 : this.omittedShare)
+  }
+
+  /** Returns an integer with `min` ≤ n ≤ `max`. */
+  int(min: number, max: number): number {
+    return min + Math.floor(this.fraction() * (max - min + 1))
+  }
+
+  pick<T>(items: readonly T[]): T {
+    return items[Math.floor(this.fraction() * items.length)]!
+  }
+
+  /** Returns the number of earlier calls with the same owner. */
+  count(owner: object): number {
+    const count = this.#counts.get(owner) ?? 0
+    this.#counts.set(owner, count + 1)
+    return count
+  }
+}
+
+/** Implements sfc32. The 32 bits of state in `seededRandom` would repeat UUIDs between long runs. */
+function createRandomizer(seed: number): Randomizer {
+  let [a, b, c, counter] = [0, seed | 0, 0, 1]
+  const next32 = (): number => {
+    const result = (a + b + counter) | 0
+    counter = (counter + 1) | 0
+    a = b ^ (b >>> 9)
+    b = (c + (c << 3)) | 0
+    c = (((c << 21) | (c >>> 11)) + result) | 0
+    return result >>> 0
+  }
+  // The first outputs of similar seeds are similar.
+  for (let i = 0; i < 20; i++) next32()
+  return {
+    next: () => ((next32() >>> 5) * 2 ** 26 + (next32() >>> 6)) / 2 ** 53,
+    seed: () => {},
+  }
+}
