@@ -25,6 +25,7 @@ const Failure = object({
       code: text('A machine-readable code: a Kafka error name, or a code specific to this API.'),
       message: text(),
       advice: list(text(), 'The lines of the message that are remedies.'),
+      optionNames: list(text(), 'The words that are names of options, if the message has them.'),
       saw: anything('The state that was observed when a wait timed out.'),
     },
     required: ['code', 'message'],

@@ -8,7 +8,7 @@ import type {
 } from '../env/net/http.js'
 import { yieldToEventLoop } from '../env/time/scheduler.js'
 import { ErrorCode, errorName, KafkaError } from '../protocol/errors.js'
-import { adviceOf } from '../util/error-message.js'
+import { adviceOf, optionNamesOf, withOptionNames } from '../util/error-message.js'
 import { exceedsValues } from '../util/json-size.js'
 import { isBytes } from '../util/realms.js'
 import { textOf } from '../util/text.js'
@@ -16,7 +16,7 @@ import { type Admission, requireLocal } from './admission.js'
 import { badRequest, HttpError, notFound, tooLarge } from './http-error.js'
 import { matches, parametersOf, splitPath } from './matching.js'
 import type { Call, Method, Route } from './route.js'
-import { queryValue, validate } from './schema.js'
+import { queryValue, validate, validationError } from './schema.js'
 
 export const JSON_TYPE = 'application/json'
 const COMMON_HEADERS = {
@@ -185,13 +185,15 @@ function parseQuery<C>(route: Route<C>, query: string): Readonly<Record<string, 
   for (const [name, value] of new URLSearchParams(query)) {
     const schema = Object.hasOwn(route.query, name) ? route.query[name] : undefined
     if (schema === undefined) {
-      const names = Object.keys(route.query).join(', ')
-      throw badRequest(
-        `unknown query parameter ${name}; ${names === '' ? 'expected none' : `expected one of ${names}`}`,
-      )
+      const names = Object.keys(route.query)
+      const expected = names.length === 0 ? 'none' : `one of ${names.join(', ')}`
+      const error = badRequest(`unknown query parameter ${name}; expected ${expected}`)
+      throw withOptionNames(error, [name, ...names])
     }
     if (Object.hasOwn(values, name)) throw badRequest(`duplicate query parameter ${name}`)
-    values[name] = validate(schema, queryValue(schema, value), name)
+    values[name] = queryValue(schema, value)
+    const problem = validationError(schema, values[name], name)
+    if (problem !== undefined) throw withOptionNames(badRequest(problem.message), [name])
   }
   return values
 }
@@ -262,7 +264,13 @@ function errorResponse(error: HttpError): HttpResponse {
   const { status, code, message, saw } = error
   const advice = adviceOf(error)
   const body = JSON.stringify({
-    error: { code, message, saw, ...(advice.length > 0 && { advice }) },
+    error: {
+      code,
+      message,
+      saw,
+      optionNames: optionNamesOf(error),
+      ...(advice.length > 0 && { advice }),
+    },
   })
   const result = response(status, JSON_TYPE, body)
   if (!(error instanceof MethodNotAllowed)) return result

@@ -1,3 +1,5 @@
+import { withOptionNames } from '../util/error-message.js'
+import { keyProblem, type Problem } from '../util/key-path.js'
 import { badRequest } from './http-error.js'
 
 /** The subset of JSON Schema that the routes use. OpenAPI 3.1 uses the same keywords. */
@@ -128,15 +130,17 @@ export const anyObject = (description?: string): Schema<Readonly<Record<string, 
  */
 export function validate<T>(schema: Schema<T>, value: unknown, at: string): T {
   const error = validationError(schema, value, at)
-  if (error !== undefined) throw badRequest(error)
-  return value as T
+  if (error === undefined) return value as T
+  const given = isOfType('object', value) ? Object.keys(value as object) : []
+  const names = [...Object.keys(schema.properties ?? {}), ...given]
+  throw withOptionNames(badRequest(error.message), names)
 }
 
 /** Returns the error for a field that the object `at` must not have. */
-export type UnknownField = (at: string, name: string, known: readonly string[]) => string
+export type UnknownField = (at: string, name: string, known: readonly string[]) => Problem
 
 const listKnownFields: UnknownField = (at, name, known) =>
-  `${at} has an unknown field ${name}; expected one of ${known.join(', ')}`
+  keyProblem(at, `has an unknown field ${name}; expected one of ${known.join(', ')}`)
 
 /** Returns the first validation error, or undefined if the value is valid. */
 export function validationError(
@@ -144,22 +148,23 @@ export function validationError(
   value: unknown,
   at: string,
   unknownField = listKnownFields,
-): string | undefined {
+): Problem | undefined {
   const { anyOf, type, minimum = -Infinity, maximum = Infinity } = schema
   if (anyOf !== undefined) {
     const errors = anyOf.map((each) => validationError(each, value, at, unknownField))
     if (errors.includes(undefined)) return undefined
     return errors[anyOf.findIndex((each) => acceptsType(each, value))] ?? errors[0]
   }
-  if (type !== undefined && !isOfType(type, value)) return `${at} must be ${typeName(type)}`
+  if (type !== undefined && !isOfType(type, value))
+    return keyProblem(at, `must be ${typeName(type)}`)
   if (schema.enum !== undefined && !schema.enum.includes(value)) {
-    return `${at} must be ${choiceText(schema.enum, value)}`
+    return keyProblem(at, `must be ${choiceText(schema.enum, value)}`)
   }
   if (typeof value === 'string' && schema.pattern && !new RegExp(schema.pattern).test(value)) {
-    return `${at} must match ${schema.pattern}`
+    return keyProblem(at, `must match ${schema.pattern}`)
   }
   if (typeof value === 'number' && (value < minimum || value > maximum)) {
-    return `${at} must be ${rangeText(minimum, maximum)}`
+    return keyProblem(at, `must be ${rangeText(minimum, maximum)}`)
   }
   if (Array.isArray(value)) return arrayError(schema, value, at, unknownField)
   if (typeof value === 'object' && value !== null)
@@ -186,10 +191,10 @@ function objectError(
   value: object,
   at: string,
   unknownField: UnknownField,
-): string | undefined {
+): Problem | undefined {
   const { properties = {}, required = [], additionalProperties = true } = schema
   const missing = required.find((name) => !Object.hasOwn(value, name))
-  if (missing !== undefined) return `${at} requires ${missing}`
+  if (missing !== undefined) return keyProblem(at, `requires ${missing}`)
   for (const [name, each] of Object.entries(value)) {
     if (each === undefined) continue
     const known = Object.hasOwn(properties, name) ? properties[name] : undefined

@@ -13,6 +13,15 @@ interface Compared {
   readonly source: SchemaSource
 }
 
+/** The messages of Confluent's registry about an incompatible schema. */
+export interface Incompatibilities {
+  readonly messages: readonly string[]
+  /** The messages without the text of the earlier schema. */
+  readonly brief: readonly string[]
+}
+
+const NO_INCOMPATIBILITIES: Incompatibilities = { messages: [], brief: [] }
+
 /**
  * Checks a new schema against earlier versions.
  *
@@ -26,17 +35,17 @@ export async function incompatibilities(
   schema: Compared,
   earlier: readonly SubjectSchema[],
   sourceOf: (earlier: SubjectSchema) => SchemaSource,
-): Promise<readonly string[]> {
-  if (level === 'NONE') return []
+): Promise<Incompatibilities> {
+  if (level === 'NONE') return NO_INCOMPATIBILITIES
   const isTransitive = level.endsWith('_TRANSITIVE')
   const direction = level.replace('_TRANSITIVE', '') as Direction
   const latestFirst = [...earlier].reverse()
   for (const each of isTransitive ? latestFirst : latestFirst.slice(0, 1)) {
     const old = { schemaType: each.schemaType, source: sourceOf(each) }
     const messages = await comparePair(formats, direction, schema, old)
-    if (messages.length > 0) return [...messages, ...describeVersion(each, level)]
+    if (messages.length > 0) return withVersion(messages, each, level)
   }
-  return []
+  return NO_INCOMPATIBILITIES
 }
 
 async function comparePair(
@@ -67,10 +76,16 @@ function messageOf(found: Incompatibility, reader: string, writer: string): stri
   return `{errorType:'${errorType}', description:'${description}'${more}}`
 }
 
-function describeVersion({ version, schema }: SubjectSchema, level: CompatibilityLevel): string[] {
+function withVersion(
+  found: readonly string[],
+  { version, schema }: SubjectSchema,
+  level: CompatibilityLevel,
+): Incompatibilities {
   const shown =
     schema.length <= MAX_SHOWN_LENGTH
       ? `'${schema}'`
       : `<truncated> '${schema.slice(0, MAX_SHOWN_LENGTH)}...'`
-  return [`{oldSchemaVersion: ${version}}`, `{oldSchema: ${shown}}`, `{compatibility: '${level}'}`]
+  const start = [...found, `{oldSchemaVersion: ${version}}`]
+  const end = `{compatibility: '${level}'}`
+  return { messages: [...start, `{oldSchema: ${shown}}`, end], brief: [...start, end] }
 }

@@ -46,6 +46,17 @@ export class RegistryError extends Error {
   }
 }
 
+export class IncompatibleSchemaError extends RegistryError {
+  /** @param brief the message without the text of the earlier schema */
+  constructor(
+    message: string,
+    readonly brief: string,
+  ) {
+    const [status, errorCode] = REGISTRY_ERRORS.INCOMPATIBLE_SCHEMA
+    super(status, errorCode, message)
+  }
+}
+
 export function registryError(
   name: RegistryErrorName,
   message: string,

@@ -26,6 +26,16 @@ export function problemOf(error: unknown): string {
   return problem
 }
 
+/** Records which words of an error's message are names of options, so that a kit can spell them in its language. */
+export const withOptionNames = <E extends Error>(error: E, optionNames: readonly string[]): E =>
+  Object.assign(error, { optionNames })
+
+/** Returns the option names of an error, or of its causes. */
+export function optionNamesOf(error: unknown): readonly string[] | undefined {
+  if (!(error instanceof Error)) return undefined
+  return (error as { optionNames?: readonly string[] }).optionNames ?? optionNamesOf(error.cause)
+}
+
 /** Appends text to the problem that an error states, before its advice. */
 export function addToMessage(error: Error, text: string): void {
   error.message = [problemOf(error) + text, ...adviceOf(error)].join('\n')

@@ -33,8 +33,10 @@ def parse_error(response: str, has_options: bool) -> SamsaError:
         message, code = error["message"], error["code"]
     except (ValueError, KeyError, TypeError):
         return SamsaError(response)
-    if has_options:
-        message = python_options(message) if code == "BAD_REQUEST" else python_advice(message)
+    if has_options and code == "BAD_REQUEST":
+        message = python_options(message, error.get("optionNames", []))
+    elif has_options:
+        message = python_advice(message)
     return SamsaError(message, code)
 
 

@@ -3,14 +3,9 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from typing import Any
 
-# The parts of a validation error that are names of options. Other parts can be the test's own data.
-OPTION_NAMES = re.compile(
-    r"(?:^the body has an unknown field |^unknown query parameter |: unknown option ).*"
-    r"|(?:^the body\.|^Invalid \w+ fault: |^(?:the )?query parameter |^)\w+(?= must )"
-)
 ADVICE_NAMES = re.compile(r"\b(?:allowSkipped|settleMs|failOnWarnings|waitFor(?:Idle|Processed|Assignment))\b")
 
 
@@ -27,10 +22,9 @@ def _python_name(match: re.Match[str]) -> str:
     )
 
 
-def python_options(message: str) -> str:
-    """Spells the options in a validation error as keyword arguments."""
-    # The word before "fault" is its kind, which is a value.
-    return OPTION_NAMES.sub(lambda part: re.sub(r"\b\w+\b(?! fault)", _python_name, part[0]), message)
+def python_options(message: str, names: Collection[str]) -> str:
+    """Spells the options that a validation error names as keyword arguments."""
+    return re.sub(r"\w+", lambda word: _python_name(word) if word[0] in names else word[0], message)
 
 
 def python_advice(message: str) -> str:

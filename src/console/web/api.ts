@@ -4,6 +4,9 @@ const UNREACHABLE = 'UNREACHABLE'
 
 /** A failed request to the broker's HTTP server, with a message for the user. */
 export class ApiError extends Error {
+  /** The lines of the message that give a remedy. */
+  advice: readonly string[] = []
+
   /** @param code Kafka error name or server error code; `UNREACHABLE` if there was no response */
   constructor(
     readonly code: string,
@@ -114,8 +117,12 @@ async function send(
 
 function failure(status: number, text: string): ApiError {
   try {
-    const { error } = JSON.parse(text) as { error: { code: string; message: string } }
-    return new ApiError(error.code, error.message, status)
+    const { error } = JSON.parse(text) as {
+      error: Pick<ApiError, 'code' | 'message'> & { advice?: string[] }
+    }
+    return Object.assign(new ApiError(error.code, error.message, status), {
+      advice: error.advice ?? [],
+    })
   } catch {
     return new ApiError(
       `HTTP_${status}`,

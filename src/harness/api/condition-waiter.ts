@@ -24,6 +24,7 @@ import {
   type UsageChecks,
   WAIT_OPTIONS,
 } from '../checks/usage-checks.js'
+import { DEFAULT_WAIT_MS } from '../checks/wait-timeout.js'
 import type {
   AssignmentExpectation,
   CommitExpectation,
@@ -34,7 +35,6 @@ import { withNumericTimes } from './query-times.js'
 import type { TestGroup, TestShareGroup } from './test-groups.js'
 import type { TestTopic } from './test-topic.js'
 
-const DEFAULT_TIMEOUT_MS = 10_000
 /** Poll interval, for changes that no request causes, such as an expired session. */
 export const POLL_MS = 20
 
@@ -332,7 +332,7 @@ export class ConditionWaiter {
    */
   async until<T>(
     what: string,
-    { timeoutMs = DEFAULT_TIMEOUT_MS, signal }: WaitOptions,
+    { timeoutMs = DEFAULT_WAIT_MS, signal }: WaitOptions,
     check: (isLast: boolean) => Promise<CheckResult<T>>,
   ): Promise<T> {
     if (!(timeoutMs >= 0)) {

@@ -2,12 +2,12 @@ import { type Random, seededRandom } from '../../env/random.js'
 import type { Clock } from '../../env/time/clock.js'
 import type { Peer } from '../../network/handler.js'
 import { WaitTimeoutError } from '../checks/errors.js'
+import { DEFAULT_WAIT_MS } from '../checks/wait-timeout.js'
 import { checkFaultSpec } from './check-spec.js'
 import type { FaultSpec, FaultTriggers } from './fault-spec.js'
 import type { Fault } from './faults.js'
 
 const DEFAULT_SEED = 1
-const DEFAULT_TIMEOUT_MS = 10_000
 
 /** How a hold ended. `gone`: the client disconnected. `closed`: the broker must close the connection. */
 export type WaitEnd = 'elapsed' | 'stopped' | 'gone' | 'closed'
@@ -118,7 +118,7 @@ export class ActiveFault implements Fault {
     return this.waitForHits(n, options)
   }
 
-  waitForHits(n = 1, { timeoutMs = DEFAULT_TIMEOUT_MS } = {}): Promise<void> {
+  waitForHits(n = 1, { timeoutMs = DEFAULT_WAIT_MS } = {}): Promise<void> {
     if (this.hits >= n) return Promise.resolve()
     return new Promise((resolve, reject) => {
       const end = (settle: () => void): void => {

@@ -2,6 +2,7 @@ import { type HttpSelector, isHttpSelector } from '../../observe/http-selector.j
 import { ApiKey, type ApiName } from '../../protocol/api-keys.js'
 import { ErrorCode, type ErrorName } from '../../protocol/errors.js'
 import { nameMatcher } from '../../protocol/name-matcher.js'
+import { withOptionNames } from '../../util/error-message.js'
 import type { ApiSelector, FaultKind, FaultSpec } from './fault-spec.js'
 
 type Check = (value: unknown) => boolean
@@ -143,12 +144,12 @@ export function checkFaultSpec(spec: FaultSpec): FaultSpec {
   for (const [name, value] of Object.entries(spec)) {
     if (name === 'kind' || value === undefined) continue
     const rule = Object.hasOwn(known, name) ? known[name] : undefined
-    if (rule === undefined)
-      throw new TypeError(`Invalid ${spec.kind} fault: unknown option ${name}`)
-    if (rule.check(value)) continue
-    throw new TypeError(
-      `Invalid ${spec.kind} fault: ${name} must be ${rule.wanted}, got ${String(value)}`,
-    )
+    if (rule?.check(value)) continue
+    const problem =
+      rule === undefined
+        ? `unknown option ${name}`
+        : `${name} must be ${rule.wanted}, got ${String(value)}`
+    throw withOptionNames(new TypeError(`Invalid ${spec.kind} fault: ${problem}`), [name])
   }
   if (httpApis(spec) !== undefined) checkHttpFault(spec)
   checkRecordSelectors(spec)

@@ -39,7 +39,7 @@ export function optionWarnings(options: StartOptions): readonly string[] {
     // The control port satisfies a request for any free port, or for itself.
     consolePort === 0 || consolePort === controlPort
       ? undefined
-      : findConflict({ controlPort, consolePort }),
+      : findConflict({ controlPort, consolePort })?.message,
   ].filter((warning) => warning !== undefined)
 }
 
@@ -60,7 +60,8 @@ function withIntegerLimits(options: StartOptions): StartOptions {
 
 function schemaError(options: StartOptions, name: keyof StartOptions): string | undefined {
   const value = options[name]
-  return value === undefined ? undefined : validationError(START_OPTIONS[name].schema, value, name)
+  if (value === undefined) return undefined
+  return validationError(START_OPTIONS[name].schema, value, name)?.message
 }
 
 /** Validates the options of `degrade`. @throws TypeError */
@@ -112,7 +113,7 @@ function check(options: StartOptions, subject: string, names: readonly string[])
 
 function requireNoConflict(options: StartOptions): void {
   const conflict = findConflict(options)
-  if (conflict !== undefined) throw new TypeError(conflict)
+  if (conflict !== undefined) throw new TypeError(conflict.message)
 }
 
 function checkNames(options: object, names: readonly string[]): void {

@@ -1,4 +1,5 @@
 import { MAX_PORT } from '../../env/net/address-text.js'
+import { keyProblem, type Problem } from '../../util/key-path.js'
 import type { StartOptions } from './start-options.js'
 
 type RelatedOption = 'port' | 'brokers' | 'controlPort' | 'controlToken' | 'consolePort'
@@ -10,16 +11,19 @@ type RelatedOption = 'port' | 'brokers' | 'controlPort' | 'controlToken' | 'cons
 export function findConflict(
   options: Pick<StartOptions, RelatedOption>,
   nameOf: (option: RelatedOption) => string = (option) => option,
-): string | undefined {
+): Problem | undefined {
   const { port = 0, brokers, controlPort, controlToken, consolePort } = options
   if (controlToken !== undefined && controlPort === undefined) {
-    return `${nameOf('controlToken')} requires ${nameOf('controlPort')}`
+    return keyProblem(nameOf('controlToken'), `requires ${nameOf('controlPort')}`)
   }
   if (brokers !== undefined && port + brokers - 1 > MAX_PORT) {
-    return `${nameOf('brokers')} ${brokers}: not enough ports from ${port} to ${MAX_PORT}`
+    return keyProblem(nameOf('brokers'), `${brokers}: not enough ports from ${port} to ${MAX_PORT}`)
   }
   if (typeof consolePort === 'number' && controlPort !== undefined) {
-    return `${nameOf('consolePort')} cannot be used with ${nameOf('controlPort')}, which serves the console`
+    return keyProblem(
+      nameOf('consolePort'),
+      `cannot be used with ${nameOf('controlPort')}, which serves the console`,
+    )
   }
   return undefined
 }

@@ -1,3 +1,5 @@
+import { invalidKey } from '../../util/key-path.js'
+
 export const CONTROL_TOKEN_VARIABLE = 'SAMSA_CONTROL_TOKEN'
 
 /**
@@ -8,7 +10,8 @@ export const CONTROL_TOKEN_VARIABLE = 'SAMSA_CONTROL_TOKEN'
  */
 export function checkControlToken(token: unknown, source: string): void {
   if (typeof token === 'string' && /^[!-~]{1,1024}$/.test(token)) return
-  throw new TypeError(
-    `${source} must be a string of 1 to 1024 printable ASCII characters, without spaces or line breaks`,
+  throw invalidKey(
+    source,
+    'must be a string of 1 to 1024 printable ASCII characters, without spaces or line breaks',
   )
 }

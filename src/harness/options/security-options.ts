@@ -1,4 +1,5 @@
 import { checkIamUser } from '../../security/sasl/iam/users.js'
+import { invalidKey } from '../../util/key-path.js'
 import { type AclBinding, type AclFilter, type AclRule, bindingsOf } from './acl-rule.js'
 
 export const CLIENT_CERTIFICATES = ['none', 'requested', 'required'] as const
@@ -42,16 +43,17 @@ export function checkSecurity(options: SecurityOptions & { readonly config?: obj
   const { tls = false, users, iamUsers, acls = [], config = {} } = options
   if (typeof tls !== 'boolean') checkTls(tls)
   if (users !== undefined && !isRecord(users)) {
-    throw new TypeError("users must map names to passwords, such as { alice: 'secret' }")
+    throw invalidKey('users', "must map names to passwords, such as { alice: 'secret' }")
   }
   if (iamUsers !== undefined) checkIamUsers(iamUsers, config)
   if (!Array.isArray(acls)) {
-    throw new TypeError("acls must be an array, such as [{ user: 'alice', allow: 'read' }]")
+    throw invalidKey('acls', "must be an array, such as [{ user: 'alice', allow: 'read' }]")
   }
   for (const rule of acls) bindingsOf(rule)
   if ('listeners' in config && (tls !== false || users !== undefined)) {
-    throw new TypeError(
-      'config.listeners cannot be combined with tls or users: configure security in config, or omit listeners. For clients in containers, a project file has the key dockerPort',
+    throw invalidKey(
+      'config.listeners',
+      'cannot be combined with tls or users: configure security in config, or omit listeners. For clients in containers, a project file has the key dockerPort',
     )
   }
 }
@@ -61,18 +63,19 @@ const isRecord = (value: unknown): boolean =>
 
 function checkIamUsers(iamUsers: Readonly<Record<string, string>>, config: object): void {
   if (!isRecord(iamUsers) || Object.keys(iamUsers).length === 0) {
-    throw new TypeError("iamUsers must map key IDs to secrets, such as { AKIATEST: 'secret' }")
+    throw invalidKey('iamUsers', "must map key IDs to secrets, such as { AKIATEST: 'secret' }")
   }
   for (const [keyId, secret] of Object.entries(iamUsers)) checkIamUser(keyId, secret, 'iamUsers')
   if ('listeners' in config) {
-    throw new TypeError(
-      'config.listeners cannot be combined with iamUsers: set samsa.iam.users in config, or omit listeners',
+    throw invalidKey(
+      'config.listeners',
+      'cannot be combined with iamUsers: set samsa.iam.users in config, or omit listeners',
     )
   }
 }
 
 function checkTls(tls: TlsOptions): void {
-  if (!isRecord(tls)) throw new TypeError('tls must be a boolean or an object')
+  if (!isRecord(tls)) throw invalidKey('tls', 'must be a boolean or an object')
   const unknown = Object.keys(tls).find((name) => !Object.hasOwn(TLS, name))
   if (unknown !== undefined) {
     throw new TypeError(
@@ -81,7 +84,7 @@ function checkTls(tls: TlsOptions): void {
   }
   const { hosts = [], clientCertificates: specified = 'none' } = tls
   if (!Array.isArray(hosts)) {
-    throw new TypeError("tls.hosts must be an array, such as ['kafka.test']")
+    throw invalidKey('tls.hosts', "must be an array, such as ['kafka.test']")
   }
   if (CLIENT_CERTIFICATES.includes(specified)) return
   throw new TypeError(

@@ -1,5 +1,5 @@
 // Finds the mistakes that the schema cannot express, and that a broker would report only after it has
-// formatted its directory. Each message starts with the path of the key.
+// formatted its directory.
 
 import { configTexts } from '../../admin/config-texts.js'
 import {
@@ -17,6 +17,7 @@ import { nearestConfigName, unknownNames } from '../../metadata/config/unknown-n
 import { requireTopicName } from '../../metadata/topic-name.js'
 import type { SchemaSource } from '../../schema-registry/format.js'
 import type { SchemaContent } from '../../schema-registry/model.js'
+import { errorAt, invalidKey, problemError } from '../../util/key-path.js'
 import { releaseSettings } from '../faults/release-versions.js'
 import { bindingsOf } from '../options/acl-rule.js'
 import { findConflict } from '../options/conflicts.js'
@@ -31,7 +32,7 @@ const DIRECTORY_SETTING = /^(metadata\.)?log\.dirs?$/
 /** @throws TypeError */
 export function checkProjectOptions({ dockerPort, ...options }: ProjectOptions): void {
   if (dockerPort !== undefined && options.brokers !== undefined) {
-    throw new TypeError('dockerPort cannot be used with brokers')
+    throw invalidKey('dockerPort', 'cannot be used with brokers')
   }
   const { asVersion, users, acls = [], config = {} } = options
   checkAt('asVersion', () => releaseSettings(asVersion))
@@ -40,7 +41,7 @@ export function checkProjectOptions({ dockerPort, ...options }: ProjectOptions):
   checkSecurity(options)
   if (options.controlToken !== undefined) checkControlToken(options.controlToken, 'controlToken')
   const conflict = findConflict(options)
-  if (conflict !== undefined) throw new TypeError(conflict)
+  if (conflict !== undefined) throw problemError(conflict)
   const kafkaConfigs = oldRelease(asVersion)?.brokerConfigs ?? brokerConfigs
   const table = { ...kafkaConfigs, ...authorizerConfigs, ...samsaConfigs }
   for (const [name, value] of Object.entries(config)) {
@@ -49,10 +50,10 @@ export function checkProjectOptions({ dockerPort, ...options }: ProjectOptions):
 }
 
 function checkUsers(users: Readonly<Record<string, string>>): void {
-  if (Object.keys(users).length === 0) throw new TypeError('users must have at least one user')
+  if (Object.keys(users).length === 0) throw invalidKey('users', 'must have at least one user')
   for (const [name, password] of Object.entries(users)) {
     if (/^[^:]+$/.test(name) && password !== '') continue
-    throw new TypeError(`users.${name} must have a name without a colon, and a password`)
+    throw invalidKey(`users.${name}`, 'must have a name without a colon, and a password')
   }
 }
 
@@ -124,7 +125,7 @@ async function checkSchemas(subjects: SubjectSeeds): Promise<void> {
       const work = { kind: 'print', source } as const
       const { invalid } = await formatJob.run({ type: content.schemaType, work })
       if (invalid === undefined) continue
-      throw new TypeError(`schemas.${subject}.versions[${i}]: invalid schema: ${invalid}`)
+      throw errorAt(`schemas.${subject}.versions[${i}]`, `invalid schema: ${invalid}`)
     }
   }
 }
@@ -147,6 +148,6 @@ function checkAt(key: string, check: () => unknown): void {
   try {
     check()
   } catch (error) {
-    throw new TypeError(`${key}: ${(error as Error).message}`, { cause: error })
+    throw errorAt(key, (error as Error).message, { cause: error })
   }
 }

@@ -1,4 +1,5 @@
 // The loader of samsa.config.yaml, which every entry point uses.
+
 import { absolutePath, currentDirectory } from '../../env/disk/absolute-path.js'
 import { isDescriptorPath, isOwnPath, namedPathType, userIdOf } from '../../env/disk/host-files.js'
 import { isAbsolute } from '../../env/disk/host-paths.js'
@@ -8,6 +9,14 @@ import type { ConfigTable, ConfigType } from '../../metadata/config/config-def.j
 import { nearestName } from '../../metadata/config/nearest-name.js'
 import { plainValue, YamlScalar } from '../../record-io/values/exact-records.js'
 import { isObject, type Json, JsonNumber } from '../../util/json.js'
+import {
+  errorAt,
+  invalidKey,
+  type Locate,
+  type Problem,
+  problemAt,
+  problemError,
+} from '../../util/key-path.js'
 import { textOf } from '../../util/text.js'
 import { withoutPlacement } from '../options/placement.js'
 import { contentDigest } from '../seed/digests.js'
@@ -33,8 +42,7 @@ interface ProjectDocument {
   readonly options: ProjectOptions
   readonly seed: Seed | string | (Seed | string)[]
   readonly warnings: readonly string[]
-  /** Adds the file and the line to a message that starts with a key's path. */
-  readonly locate: (message: string) => string
+  readonly locate: Locate
 }
 
 /**
@@ -118,12 +126,12 @@ async function parseDocument(
   content: Buffer,
   complete: (options: ProjectOptions) => ProjectOptions,
 ): Promise<ProjectDocument> {
-  let locate = (message: string): string => `${path}: ${message}`
+  let locate: Locate = ({ message }) => `${path}: ${message}`
   try {
     const { json, outline, warnings } = await parseYaml(textOf(content))
-    locate = (message) => `${path}: ${withLine(message, outline())}`
+    locate = (problem) => `${path}: ${withLine(problem, outline())}`
     const { seed = [], directory, ...rest } = validated(json)
-    if (directory === '') throw new TypeError('directory must not be empty')
+    if (directory === '') throw invalidKey('directory', 'must not be empty')
     const resolved = directory && (pathIn(directoryOf(path), directory) || '.')
     const options = complete({ ...rest, ...(resolved !== undefined && { directory: resolved }) })
     checkProjectOptions(options)
@@ -133,8 +141,8 @@ async function parseDocument(
   }
 }
 
-const located = (error: unknown, locate: ProjectDocument['locate']): TypeError =>
-  new TypeError(locate((error as Error).message), { cause: error })
+const located = (error: unknown, locate: Locate): TypeError =>
+  new TypeError(locate(error as Error), { cause: error })
 
 function validated(json: Json): ProjectOptions & Partial<Pick<ProjectDocument, 'seed'>> {
   if (!isObject(json)) throw new TypeError('expected keys with values, such as "profile: fast"')
@@ -142,7 +150,8 @@ function validated(json: Json): ProjectOptions & Partial<Pick<ProjectDocument, '
   const fields = plainValue(json) as Record<string, unknown>
   const error = validationError(PROJECT_SCHEMA, fields, '', unknownKey)
   // The path starts with a dot, because the root has no name.
-  if (error !== undefined) throw new TypeError(error.slice(1))
+  if (error !== undefined)
+    throw problemError({ message: error.message.slice(1), keyPath: error.keyPath!.slice(1) })
   const [asVersion, config] = [json.get('asVersion'), json.get('config')]
   if (asVersion) fields.asVersion = writtenText(asVersion)
   if (isObject(config)) {
@@ -156,8 +165,9 @@ function validated(json: Json): ProjectOptions & Partial<Pick<ProjectDocument, '
 /** Does not name the entry, because YAML reads `{alice:secret}` as one name without a value. */
 function requireSecrets(key: string, users: Json | undefined): void {
   if (!isObject(users) || ![...users.values()].includes(null)) return
-  throw new TypeError(
-    `${key}: an entry has no password. Put a space after the colon, and the password in quotes`,
+  throw errorAt(
+    key,
+    'an entry has no password. Put a space after the colon, and the password in quotes',
   )
 }
 
@@ -175,11 +185,12 @@ function settingText(name: string, value: Json): string {
 }
 
 const unknownKey: UnknownField = (at, name, known) => {
-  const problem = `${at}.${name}: unknown key`
-  if (at === '' && SEED_SECTION.test(name)) return `${problem}; did you mean seed.${name}?`
+  const problem = (hint: string): Problem => problemAt(`${at}.${name}`, `unknown key; ${hint}`)
+  if (at === '' && SEED_SECTION.test(name)) return problem(`did you mean seed.${name}?`)
   const nearest = nearestName(name.toLowerCase(), known, MAX_KEY_ERRORS)
-  if (nearest !== undefined) return `${problem}; did you mean ${nearest}?`
-  return `${problem}; valid keys: ${known.join(', ')}`
+  return problem(
+    nearest === undefined ? `valid keys: ${known.join(', ')}` : `did you mean ${nearest}?`,
+  )
 }
 
 /** @param key the seed's path in the document */
@@ -190,12 +201,16 @@ async function loadSeedAt(
   storage: SeedStorage,
   { warnings, ...document }: ProjectDocument,
 ): Promise<LoadedSeed> {
-  const locate = (message: string): string =>
-    document.locate(SEED_SECTION.test(message) ? `${key}.${message}` : message)
+  const locate: Locate = ({ message, keyPath = '' }) =>
+    document.locate(
+      SEED_SECTION.test(keyPath)
+        ? { message: `${key}.${message}`, keyPath: `${key}.${keyPath}` }
+        : { message },
+    )
   if (typeof seed === 'string') {
     const path = pathIn(directory, seed)
     if (namedPathType(path) !== undefined) return readSeed(path, storage)
-    throw new TypeError(document.locate(`${key}: ${path}: no such file`))
+    throw new TypeError(document.locate(problemAt(key, `${path}: no such file`)))
   }
   let checked: Seed
   try {

@@ -1,5 +1,6 @@
 import type { RecordSource } from '../../record-io/read/record-source.js'
 import type { RecordImport } from '../../record-io/write/record-import.js'
+import type { Locate, Problem } from '../../util/key-path.js'
 import type { Seed } from './seed.js'
 import type { SeedVersions } from './subject-updates.js'
 
@@ -19,6 +20,9 @@ export interface LoadedSeed extends Seed {
   readonly skipsExistingTopics?: boolean
   /** Warnings from parsing the file. */
   readonly warnings?: readonly string[]
-  /** Adds the file and the line to a message about the seed. */
-  readonly locate?: (message: string) => string
+  readonly locate?: Locate
 }
+
+/** Returns a problem's message, with the seed's file and line if it has a file. */
+export const locateIn = ({ locate }: LoadedSeed, problem: Problem): string =>
+  locate?.(problem) ?? problem.message

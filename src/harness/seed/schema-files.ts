@@ -1,6 +1,7 @@
 import { schemaTypeOfFile } from '../../schema-registry/file-type.js'
 import type { SchemaReference, SchemaType } from '../../schema-registry/model.js'
 import { importsOf, topLevelAvroNames } from '../../schema-registry/schema-imports.js'
+import { errorAt, type Problem, withKeyName } from '../../util/key-path.js'
 import { textOf } from '../../util/text.js'
 import {
   LATEST_VERSION,
@@ -13,8 +14,6 @@ import { directoryOf, pathIn, type SeedStorage } from './seed-storage.js'
 
 const MAX_SCHEMA_MIB = 32
 const ABSOLUTE_URI = /^(\/|[a-z][a-z\d+.-]*:)/i
-/** The start of a message about a subject, or about one of its versions. */
-const SUBJECT_KEY = /^schemas\.(.+?)(?:\.versions\[(\d+)\])?: /
 
 /**
  * Replaces the paths in a seed's subjects with the files' text. Each imported file becomes a reference
@@ -49,24 +48,33 @@ export class SchemaFiles {
       try {
         await this.#resolveSubject(subject, [])
       } catch (error) {
-        throw new TypeError(`schemas.${subject}: ${(error as Error).message}`, { cause: error })
+        throw errorAt(`schemas.${subject}`, (error as Error).message, { cause: error })
       }
     }
     return Object.fromEntries(this.#resolved)
   }
 
-  /**
-   * Adds the schema's file to a message about a subject.
-   * @param locateInSeed adds the seed's file and line
-   */
-  locate(message: string, locateInSeed: (message: string) => string): string {
-    const [key, subject = '', index = '-1'] = SUBJECT_KEY.exec(message) ?? []
-    if (key === undefined) return locateInSeed(message)
-    const problem = message.slice(key.length)
-    const imported = this.#imported.get(subject)
-    if (imported !== undefined) return `${imported}, imported as the subject ${subject}: ${problem}`
-    const path = this.#pathOf(this.#declared.get(subject)?.versions?.at(Number(index)))
-    return locateInSeed(path === undefined ? message : `${key}${path}: ${problem}`)
+  /** Adds the schema's file to a problem with a subject, or with one of its versions. */
+  withFile(problem: Problem): Problem {
+    const { keyPath } = problem
+    for (const [subject, file] of this.#imported) {
+      const keys = [`schemas.${subject}`, `schemas.${subject}.versions[0]`]
+      if (!keys.some((key) => key === keyPath)) continue
+      return { message: withKeyName(problem, `${file}, imported as the subject ${subject}`) }
+    }
+    const file = this.#pathOf(this.#versionAt(keyPath))
+    if (file === undefined) return problem
+    return { keyPath, message: withKeyName(problem, `${keyPath}: ${file}`) }
+  }
+
+  /** Returns the declared version with this path. A subject's path selects its last version. */
+  #versionAt(keyPath: string | undefined): SchemaSeed | undefined {
+    for (const [subject, { versions = [] }] of this.#declared) {
+      if (keyPath === `schemas.${subject}`) return versions.at(-1)
+      const version = versions.find((_, i) => keyPath === `schemas.${subject}.versions[${i}]`)
+      if (version !== undefined) return version
+    }
+    return undefined
   }
 
   /** @param importers the chain of files that has led to this subject */

@@ -6,6 +6,7 @@ import {
   type SchemaReference,
   type SchemaType,
 } from '../../schema-registry/model.js'
+import { errorAt, invalidKey } from '../../util/key-path.js'
 
 /** A schema version of a subject. */
 export interface SchemaSeed {
@@ -50,7 +51,7 @@ export function checkSubject(at: string, value: unknown): void {
   if (compatibility !== undefined) {
     requireOneOf(`${at}.compatibility`, compatibility, COMPATIBILITY_LEVELS)
   }
-  if (!Array.isArray(versions)) throw new TypeError(`${at}.versions must be a list`)
+  if (!Array.isArray(versions)) throw invalidKey(`${at}.versions`, 'must be a list')
   for (const [i, version] of versions.entries()) checkSchema(`${at}.versions[${i}]`, version)
 }
 
@@ -58,27 +59,28 @@ function checkSchema(at: string, value: unknown): void {
   const fields = ['schema', 'schemaType', 'references']
   const { schema, schemaType, references = [] } = objectAt(at, value, fields)
   if (typeof schema !== 'string' && (typeof schema !== 'object' || schema === null)) {
-    throw new TypeError(`${at}.schema must be a string or a JSON object`)
+    throw invalidKey(`${at}.schema`, 'must be a string or a JSON object')
   }
   if (typeof schema === 'string' && FILE_NAME.test(schema) && !SCHEMA_PATH.test(schema)) {
-    throw new TypeError(
-      `${at}.schema: ${schema}: the name of a schema file must end in .avsc, .json or .proto`,
+    throw errorAt(
+      `${at}.schema`,
+      `${schema}: the name of a schema file must end in .avsc, .json or .proto`,
     )
   }
   if (schemaType !== undefined) requireOneOf(`${at}.schemaType`, schemaType, TYPES)
-  if (!Array.isArray(references)) throw new TypeError(`${at}.references must be a list`)
+  if (!Array.isArray(references)) throw invalidKey(`${at}.references`, 'must be a list')
   for (const [i, each] of references.entries()) {
     const place = `${at}.references[${i}]`
     const reference = objectAt(place, each, ['name', 'subject', 'version'])
     if (typeof reference.name !== 'string' || typeof reference.subject !== 'string') {
-      throw new TypeError(`${place} must have a name and a subject`)
+      throw invalidKey(place, 'must have a name and a subject')
     }
   }
 }
 
 function requireOneOf(at: string, value: unknown, values: readonly string[]): void {
   if (values.includes(value as string)) return
-  throw new TypeError(`${at} must be one of ${values.join(', ')}`)
+  throw invalidKey(at, `must be one of ${values.join(', ')}`)
 }
 
 export const schemaContent = (seed: SchemaSeed): SchemaContent => ({

@@ -7,9 +7,10 @@ import { EXACT_JSON, parseDocument, plainDocument } from '../../record-io/values
 import { importCommand } from '../../record-io/write/import-command.js'
 import { RecordImport } from '../../record-io/write/record-import.js'
 import { parseJsonTree } from '../../util/json.js'
+import { errorAt, type Locate } from '../../util/key-path.js'
 import { textOf } from '../../util/text.js'
 import { contentDigest } from './digests.js'
-import type { LoadedSeed } from './loaded-seed.js'
+import { type LoadedSeed, locateIn } from './loaded-seed.js'
 import { hasSchemaFiles } from './schema-seed.js'
 import { checkSeed, type Seed, type TopicSeed } from './seed.js'
 import { jsonOutline, withLine } from './seed-lines.js'
@@ -117,7 +118,7 @@ export async function withFiles(
       if (topic?.file === undefined) continue
       const path = pathIn(directory, topic.file)
       const content = storage.read(path, MAX_MIB.jsonl)
-      if (content === undefined) throw new TypeError(`topics.${name}.file: ${path}: no such file`)
+      if (content === undefined) throw errorAt(`topics.${name}.file`, `${path}: no such file`)
       files.set(name, topicFile(name, topic, path, content, storage.limits))
       fileDigests.set(name, lazyDigest(content))
     }
@@ -125,13 +126,12 @@ export async function withFiles(
     if (hasSchemaFiles(seed.schemas)) {
       const { SchemaFiles } = await import('./schema-files.js')
       const schemaFiles = new SchemaFiles(seed.schemas!, directory, storage)
-      const { locate = (message: string) => message } = seed
       loaded.schemas = await schemaFiles.resolve()
-      loaded.locate = (message) => schemaFiles.locate(message, locate)
+      loaded.locate = (problem) => locateIn(seed, schemaFiles.withFile(problem))
     }
     return Object.defineProperty(loaded, LOADED, { value: true })
   } catch (error) {
-    if (error instanceof TypeError && seed.locate) error.message = seed.locate(error.message)
+    if (error instanceof TypeError) error.message = locateIn(seed, error)
     throw error
   }
 }
@@ -201,7 +201,7 @@ export async function parseSeed(
   topic: string = topicIn(at),
   limits?: ReadLimits,
 ): Promise<LoadedSeed> {
-  let locate = (message: string): string => `${at}: ${message}`
+  let locate: Locate = ({ message }) => `${at}: ${message}`
   try {
     const isDocument = format === 'yaml' || format === 'json'
     const text = !isDocument ? '' : typeof content === 'string' ? content : textOf(content)
@@ -212,7 +212,7 @@ export async function parseSeed(
       const { json, outline, warnings } = await (format === 'yaml'
         ? parseYamlSeed(text, limits !== undefined)
         : parseJsonSeed(text))
-      locate = (message) => `${at}: ${withLine(message, outline())}`
+      locate = (problem) => `${at}: ${withLine(problem, outline())}`
       return {
         ...checkSeed(await plainDocument(json)),
         locate,
@@ -225,7 +225,7 @@ export async function parseSeed(
     const fileDigests = new Map(Object.keys(topics).map((name) => [name, digest]))
     return { topics, records, fileDigests, locate }
   } catch (error) {
-    throw new TypeError(locate((error as Error).message), { cause: error })
+    throw new TypeError(locate(error as Error), { cause: error })
   }
 }
 

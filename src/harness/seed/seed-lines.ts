@@ -1,4 +1,5 @@
 import { type JsonNode, positionAt } from '../../util/json.js'
+import type { Problem } from '../../util/key-path.js'
 
 /** A node of a JSON or YAML document, with its position. */
 export interface Outline {
@@ -18,10 +19,11 @@ export function jsonOutline(node: JsonNode, text: string): Outline {
   }
 }
 
-/** Appends the line to a message that starts with a path, such as `topics.orders.records[1].value`. */
-export function withLine(message: string, root: Outline | undefined): string {
-  const found = root && deepest(root, `.${message}`, 0)
-  return found === undefined || found.end === 0 ? message : `${message} (line ${found.node.line()})`
+/** Returns a problem's message, with the line of its key or of the key's nearest parent. */
+export function withLine({ message, keyPath }: Problem, root: Outline | undefined): string {
+  if (keyPath === undefined || root === undefined) return message
+  const { node } = deepest(root, `.${keyPath}`, 0)
+  return node === root ? message : `${message} (line ${node.line()})`
 }
 
 /** Finds the node with the longest path at `start`. Names may contain dots, so several can match. */
@@ -30,7 +32,7 @@ function deepest(node: Outline, path: string, start: number): { node: Outline; e
   for (const [step, member] of node.members()) {
     const text = typeof step === 'number' ? `[${step}]` : `.${step}`
     const end = start + text.length
-    if (!member || !path.startsWith(text, start) || !'.[: '.includes(path.charAt(end))) continue
+    if (!member || !path.startsWith(text, start) || !'.['.includes(path.charAt(end))) continue
     const found = deepest(member, path, end)
     if (found.end > best.end) best = found
   }

@@ -14,8 +14,9 @@ import { prepareRecord } from '../../record-io/write/produce-records.js'
 import { type ImportTopic, RecordImport } from '../../record-io/write/record-import.js'
 import type { TopicConfigs } from '../../record-io/write/record-summary.js'
 import type { SchemaRegistry } from '../../schema-registry/registry.js'
+import type { Locate, Problem } from '../../util/key-path.js'
 import { AppliedSubjects } from './applied-subjects.js'
-import type { LoadedSeed } from './loaded-seed.js'
+import { type LoadedSeed, locateIn } from './loaded-seed.js'
 import { keepPartitionCounts } from './partition-changes.js'
 import { deletesRecords } from './retention-change.js'
 import { ALL_CONTEXTS } from './schema-seed.js'
@@ -54,11 +55,11 @@ export class SeedLoader {
    * @throws TypeError, KafkaError or RegistryError that names the rejected record, topic, group or subject
    */
   async apply(seed: LoadedSeed, filled: ReadonlySet<string> = new Set()): Promise<string[]> {
-    const { locate = (message: string) => message } = seed
+    const locate = locator(seed)
     try {
       return (await this.#apply(seed, filled)).map(locate)
     } catch (error) {
-      if (error instanceof Error) error.message = locate(error.message)
+      if (error instanceof Error) error.message = locate(error)
       throw error
     }
   }
@@ -121,7 +122,8 @@ export class SeedLoader {
     applied: AppliedSubjects,
     filled: ReadonlySet<string>,
   ): Promise<string[]> {
-    const { schemas = {}, topics = {}, locate = (message: string) => message } = seed
+    const { schemas = {}, topics = {} } = seed
+    const locate = locator(seed)
     if (!Object.keys(schemas).some((name) => existing.has(name))) {
       for (const [name, subject] of Object.entries(schemas)) applied.add(name, subject)
       return this.apply(seed, filled)
@@ -134,8 +136,7 @@ export class SeedLoader {
       return [...warnings, ...(await this.#apply(rest, filled))].map(locate)
     } catch (error) {
       // A record may be invalid only because its schema was rejected.
-      if (error instanceof Error)
-        error.message = [error.message, ...warnings].map(locate).join('; ')
+      if (error instanceof Error) error.message = [error, ...warnings].map(locate).join('; ')
       throw error
     }
   }
@@ -146,7 +147,7 @@ export class SeedLoader {
     return addressText(metadata.brokers.get(nodeId)!.listeners[0]!)
   }
 
-  async #apply(seed: LoadedSeed, filled: ReadonlySet<string>): Promise<string[]> {
+  async #apply(seed: LoadedSeed, filled: ReadonlySet<string>): Promise<Problem[]> {
     const { running, nowMs, registry } = this.options
     const topics = Object.entries(seed.topics ?? {})
     const unfilled = topics.filter(([name]) => !filled.has(name))
@@ -157,10 +158,10 @@ export class SeedLoader {
     const planned = new Map(topics.map(([name, each]) => [name, this.#plan(name, each, records)]))
     const targets = new Map(unfilled.map(([name]) => [name, planned.get(name)!]))
     const warnings = [
-      ...(seed.warnings ?? []),
+      ...withoutKeys(seed.warnings ?? []),
       ...(serializer?.warnings ?? []),
-      ...records.check(targets, nowMs()),
-      ...topics.flatMap(([name, each]) => this.#configChanges(name, each)),
+      ...records.findProblems(targets, nowMs()),
+      ...withoutKeys(topics.flatMap(([name, each]) => this.#configChanges(name, each))),
     ]
     if (targets.size > 0) await records.checkSchemas(registry!)
     if (topics.length > 0) this.#checkOffsets(seed, planned)
@@ -174,7 +175,7 @@ export class SeedLoader {
     if (hasSchemas) await registerSubjects(await registry!(), schemas)
     await serializer?.assignIds()
     if (hasSchemas) warnings.push(...(await this.#validate(records, targets)))
-    if (targets.size > 0) warnings.push(...(await records.registerSchemas(running)))
+    if (targets.size > 0) warnings.push(...withoutKeys(await records.registerSchemas(running)))
     await records.reportingProgress(async () => {
       const transactional = unfilled.filter(([, each]) => each?.records?.some(isTransactional))
       for (const [name] of transactional) targets.delete(name)
@@ -190,18 +191,19 @@ export class SeedLoader {
   async #validate(
     records: RecordImport,
     targets: ReadonlyMap<string, ImportTopic>,
-  ): Promise<string[]> {
+  ): Promise<Problem[]> {
     const { running, registry, skipsValidation } = this.options
     if (skipsValidation || targets.size === 0) return []
     const { own } = running.services.config.current
     if (!own.get('samsa.schema.validation.enable')) return []
     const settings = { isEnabled: true, decodes: own.get('samsa.schema.validation.payload.enable') }
-    return records.validate(targets, {
+    const warnings = await records.validate(targets, {
       brokers: running,
       registry,
       settings,
       serializerAdvice: (part, subject) => `set ${part}Schema to ${subject}`,
     })
+    return withoutKeys(warnings)
   }
 
   async #writeRuns(
@@ -363,6 +365,18 @@ export class SeedLoader {
     return commitsOf(seed.offsets, (topic) => [
       ...(topicsByName.get(topic)?.partitions.keys() ?? [0]),
     ])
+  }
+}
+
+const withoutKeys = (messages: readonly string[]): Problem[] =>
+  messages.map((message) => ({ message }))
+
+function locator(seed: LoadedSeed): Locate {
+  const files = Object.values(seed.topics ?? {}).flatMap((topic) => topic?.file ?? [])
+  return (problem) => {
+    // The place of a record in a data file, such as `groups.csv: line 2`, is not a key of the seed.
+    const isInFile = files.some((file) => problem.keyPath?.startsWith(`${file}: `))
+    return locateIn(seed, isInFile ? { message: problem.message } : problem)
   }
 }
 

@@ -9,6 +9,7 @@ import type { SchemaSource } from '../../schema-registry/format.js'
 import type { SchemaContent } from '../../schema-registry/model.js'
 import type { SchemaRegistry } from '../../schema-registry/registry.js'
 import { RegistryError } from '../../schema-registry/registry-error.js'
+import { errorAt, type Problem, problemAt } from '../../util/key-path.js'
 import { type SubjectSeed, schemaContent } from './schema-seed.js'
 import type { TopicSeed } from './seed.js'
 import { RejectedSchemaError, registerSubjects } from './subject-registration.js'
@@ -22,7 +23,7 @@ type PlannedSchema = SchemaContent & { readonly id?: number }
  * An invalid record therefore leaves the registry unchanged.
  */
 export class SeedSerializer {
-  readonly warnings: string[] = []
+  readonly warnings: Problem[] = []
   readonly #withoutId: { subject: string; schema: SchemaContent; assign(id: number): void }[] = []
 
   constructor(
@@ -48,10 +49,10 @@ export class SeedSerializer {
         for (const [n, i] of indexes.entries()) records[i] = { ...records[i], [part]: values[n]! }
       } catch (error) {
         if (error instanceof InvalidValueError) {
-          throw new TypeError(`${at(indexes[error.index]!)}: ${error.message}`, { cause: error })
+          throw errorAt(at(indexes[error.index]!), error.message, { cause: error })
         }
         if (error instanceof RegistryError && !(error instanceof RejectedSchemaError)) {
-          error.message = `topics.${topic}.${part}Schema: ${error.message}`
+          Object.assign(error, problemAt(`topics.${topic}.${part}Schema`, error.message))
         }
         throw error
       }
@@ -85,7 +86,7 @@ export class SeedSerializer {
     const { schemaType, id = 0 } = schema
     const serializer = new SchemaSerializer(this.registry.formats, { schemaType, id }, source)
     const values = await serializer.serialize(texts, (index, warning) =>
-      this.warnings.push(`${at(index)}: ${warning}`),
+      this.warnings.push(problemAt(at(index), warning)),
     )
     const assign = (id: number): void => {
       for (const value of values) setSchemaId(value, id)

@@ -5,6 +5,7 @@ import {
   type RecordSeed,
   requireInteger,
 } from '../../record-io/values/record-seed.js'
+import { invalidKey } from '../../util/key-path.js'
 import { checkSubject, type SubjectSeed } from './schema-seed.js'
 
 const SEEDED_TRANSACTIONS = ['committed', 'aborted', 'open'] as const
@@ -95,33 +96,33 @@ export function checkSeed(value: unknown): Seed {
 /** @throws TypeError */
 export function checkTopic(at: string, value: unknown, fields = TOPIC_FIELDS): void {
   const { partitions, replicas, configs, records, ...texts } = objectAt(at, value, fields)
-  if (texts.nullMarker === null) throw new TypeError(`${at}.nullMarker must be in quotes`)
+  if (texts.nullMarker === null) throw invalidKey(`${at}.nullMarker`, 'must be in quotes')
   for (const [name, text] of Object.entries(texts)) {
     const kind = name.endsWith('Schema') ? 'a subject name' : 'a string'
     const mustBeText = name !== 'columns' && name !== 'startLine'
     if (mustBeText && text !== undefined && typeof text !== 'string')
-      throw new TypeError(`${at}.${name} must be ${kind}`)
+      throw invalidKey(`${at}.${name}`, `must be ${kind}`)
   }
   checkRowOptions(texts, (name) => `${at}.${name}`)
   const rowOption = ROW_OPTIONS.find((name) => texts[name] !== undefined)
   if (rowOption && texts.file === undefined)
-    throw new TypeError(`${at}.${rowOption} requires a file`)
+    throw invalidKey(`${at}.${rowOption}`, 'requires a file')
   if (texts.file !== undefined && (records ?? texts.keySchema) !== undefined) {
-    throw new TypeError(`${at}.file cannot be used with records or keySchema`)
+    throw invalidKey(`${at}.file`, 'cannot be used with records or keySchema')
   }
   if (partitions !== undefined) requireInteger(`${at}.partitions`, partitions, 1)
   if (replicas !== undefined) requireInteger(`${at}.replicas`, replicas, 1)
   checkConfigs(`${at}.configs`, configs ?? {})
   if (records === undefined) return
-  if (!Array.isArray(records)) throw new TypeError(`${at}.records must be a list`)
+  if (!Array.isArray(records)) throw invalidKey(`${at}.records`, 'must be a list')
   for (const [i, record] of records.entries()) {
     checkRecord(`${at}.records[${i}]`, record, ['transaction'])
     const { transaction } = record
     if (transaction !== undefined && !SEEDED_TRANSACTIONS.includes(transaction)) {
-      throw new TypeError(`${at}.records[${i}].transaction must be committed, aborted or open`)
+      throw invalidKey(`${at}.records[${i}].transaction`, 'must be committed, aborted or open')
     }
     if (transaction !== 'open' && records[i - 1]?.transaction === 'open') {
-      throw new TypeError(`${at}.records[${i}] follows an open transaction, which must come last`)
+      throw invalidKey(`${at}.records[${i}]`, 'follows an open transaction, which must come last')
     }
   }
 }
@@ -130,7 +131,7 @@ export function checkTopic(at: string, value: unknown, fields = TOPIC_FIELDS): v
 function checkConfigs(at: string, value: unknown): void {
   for (const [name, config] of Object.entries(objectAt(at, value))) {
     if (['string', 'number', 'boolean'].includes(typeof config)) continue
-    throw new TypeError(`${at}.${name} must be a string, number or boolean`)
+    throw invalidKey(`${at}.${name}`, 'must be a string, number or boolean')
   }
 }
 

@@ -1,5 +1,6 @@
 import type { SchemaRegistry } from '../../schema-registry/registry.js'
 import { RegistryError } from '../../schema-registry/registry-error.js'
+import { problemAt } from '../../util/key-path.js'
 import { type SubjectSeeds, schemaContent } from './schema-seed.js'
 
 /** The registry has rejected a seed's schema. The message names its subject and version. */
@@ -19,9 +20,11 @@ export async function registerSubjects(
         await registry.register(subject, schemaContent(version))
       } catch (error) {
         if (!(error instanceof RegistryError)) throw error
-        const { status, errorCode, message } = error
-        const summary = `schemas.${subject}.versions[${i}]: ${message}`
-        throw new RejectedSchemaError(status, errorCode, summary, { cause: error })
+        const { message, keyPath } = problemAt(`schemas.${subject}.versions[${i}]`, error.message)
+        const rejection = new RejectedSchemaError(error.status, error.errorCode, message, {
+          cause: error,
+        })
+        throw Object.assign(rejection, { keyPath })
       }
     }
   }

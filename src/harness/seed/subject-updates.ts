@@ -1,6 +1,11 @@
 import type { SchemaReference } from '../../schema-registry/model.js'
 import type { SchemaRegistry } from '../../schema-registry/registry.js'
-import { REGISTRY_ERRORS, RegistryError } from '../../schema-registry/registry-error.js'
+import {
+  IncompatibleSchemaError,
+  REGISTRY_ERRORS,
+  RegistryError,
+} from '../../schema-registry/registry-error.js'
+import { type Problem, problemAt } from '../../util/key-path.js'
 import type { AppliedSubjects } from './applied-subjects.js'
 import {
   LATEST_VERSION,
@@ -11,8 +16,6 @@ import {
 } from './schema-seed.js'
 import { registerSubjects } from './subject-registration.js'
 
-const OLD_SCHEMA_TEXT = /\{oldSchema: .*(?=\{compatibility: )/s
-
 /**
  * The registered version of each subject's last schema in a seed. It is not the latest one after an edit was
  * reverted, or after a client has registered another schema.
@@ -22,7 +25,7 @@ export type SeedVersions = ReadonlyMap<string, number>
 /** Applies a startup seed's subjects to a registry that already has some of them. */
 export class SubjectUpdates {
   /** Describes each change, and each schema that was not registered. */
-  readonly warnings: string[] = []
+  readonly warnings: Problem[] = []
   readonly versions = new Map<string, number>()
 
   /** @param existing the subjects that the registry had before this start */
@@ -104,7 +107,7 @@ export class SubjectUpdates {
   }
 
   #warn(name: string, message: string): void {
-    this.warnings.push(`schemas.${name}: ${message}`)
+    this.warnings.push(problemAt(`schemas.${name}`, message))
   }
 }
 
@@ -120,12 +123,13 @@ export async function lookUpVersions(
   }
 }
 
-function describeRejection(subject: string, { errorCode, message }: RegistryError): string {
+function describeRejection(subject: string, error: RegistryError): string {
   const remedy =
-    errorCode === REGISTRY_ERRORS.INCOMPATIBLE_SCHEMA[1]
+    error.errorCode === REGISTRY_ERRORS.INCOMPATIBLE_SCHEMA[1]
       ? `Make it compatible, or add "compatibility: NONE" to the subject ${subject} in the seed's schemas, and to the subjects that import it`
       : 'Correct the problem'
-  return `the changed schema was not registered. ${remedy}, and restart. ${message.replace(OLD_SCHEMA_TEXT, '')}`
+  const reason = error instanceof IncompatibleSchemaError ? error.brief : error.message
+  return `the changed schema was not registered. ${remedy}, and restart. ${reason}`
 }
 
 /**

@@ -1,3 +1,5 @@
+import { invalidKey } from '../../util/key-path.js'
+
 // The options of `samsa import`, seeds and the console that state how to read a data file.
 
 /** The conversion of a data file's rows to records. */
@@ -69,11 +71,11 @@ export const flagOf = (name: string): string => name.replace(/[A-Z]/, '-$&').toL
 export function checkRowOptions(options: RowOptions, nameOf: (option: string) => string): void {
   for (const name of ROW_OPTIONS) {
     const expected = options[name] === undefined ? undefined : expectation(name, options[name])
-    if (expected !== undefined) throw new TypeError(`${nameOf(name)} must be ${expected}`)
+    if (expected !== undefined) throw invalidKey(nameOf(name), `must be ${expected}`)
   }
   const forbid = (names: readonly Name[], reason: string): void => {
     const name = names.find((each) => options[each] !== undefined)
-    if (name !== undefined) throw new TypeError(`${nameOf(name)} ${reason}`)
+    if (name !== undefined) throw invalidKey(nameOf(name), reason)
   }
   const { format, keySeparator, rows } = options
   if (rows === 'records') {

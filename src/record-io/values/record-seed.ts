@@ -1,3 +1,4 @@
+import { invalidKey } from '../../util/key-path.js'
 import { kindOf, type SeedValue } from './seed-value.js'
 import { timestampMs } from './timestamp.js'
 
@@ -34,7 +35,7 @@ export function checkRecord(at: string, value: unknown, moreFields: readonly str
   if (timestamp === undefined || timestampMs(timestamp) !== undefined) return
   const found =
     typeof timestamp === 'string' ? `, but is ${JSON.stringify(timestamp.slice(0, 40))}` : ''
-  throw new TypeError(`${at}.timestamp must be epoch milliseconds or an ISO 8601 date${found}`)
+  throw invalidKey(`${at}.timestamp`, `must be epoch milliseconds or an ISO 8601 date${found}`)
 }
 
 function checkHeaders(at: string, headers: unknown): void {
@@ -44,7 +45,7 @@ function checkHeaders(at: string, headers: unknown): void {
   }
   for (const [i, header] of headers.entries()) {
     const { name } = objectAt(`${at}[${i}]`, header, ['name', 'value'])
-    if (typeof name !== 'string') throw new TypeError(`${at}[${i}].name must be a string`)
+    if (typeof name !== 'string') throw invalidKey(`${at}[${i}].name`, 'must be a string')
   }
 }
 
@@ -58,12 +59,10 @@ export function objectAt(
   fields?: readonly string[],
 ): Record<string, unknown> {
   // Reject objects such as a URL or Map, which would appear empty.
-  if (kindOf(value) !== '[object Object]') throw new TypeError(`${at} must be an object`)
+  if (kindOf(value) !== '[object Object]') throw invalidKey(at, 'must be an object')
   const unknown = fields && Object.keys(value as object).find((name) => !fields.includes(name))
   if (unknown !== undefined) {
-    throw new TypeError(
-      `${at} has an unknown field ${unknown}; valid fields: ${fields!.join(', ')}`,
-    )
+    throw invalidKey(at, `has an unknown field ${unknown}; valid fields: ${fields!.join(', ')}`)
   }
   return value as Record<string, unknown>
 }
@@ -71,5 +70,5 @@ export function objectAt(
 /** @throws TypeError */
 export function requireInteger(at: string, value: unknown, min: number): void {
   if (Number.isSafeInteger(value) && (value as number) >= min) return
-  throw new TypeError(`${at} must be an integer of at least ${min}`)
+  throw invalidKey(at, `must be an integer of at least ${min}`)
 }

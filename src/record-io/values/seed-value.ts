@@ -1,3 +1,4 @@
+import { errorAt, invalidKey } from '../../util/key-path.js'
 import { stringifySigned } from '../../util/stringify.js'
 
 /** A string, bytes (`{ base64 }` in files) or a value to serialize as JSON. */
@@ -53,14 +54,14 @@ export function jsonTextOf(at: string, value: SeedValue | undefined, negativeZer
     const lost = isLostNumber ? String(each) : OPAQUE.exec(kindOf(each))?.[1]
     if (lost === undefined) return each
     const fix = isLostNumber ? 'a string' : 'a plain object or an array'
-    throw new TypeError(`${at}: ${lost} cannot be serialized as JSON; convert it to ${fix}`)
+    throw errorAt(at, `${lost} cannot be serialized as JSON; convert it to ${fix}`)
   })
 }
 
 /** @throws TypeError if UTF-8 cannot represent the text */
 export function wellFormed(at: string, text: string): string {
   if (!/\p{Cs}/u.test(text)) return text
-  throw new TypeError(`${at} has an unpaired surrogate, which UTF-8 cannot represent`)
+  throw invalidKey(at, 'has an unpaired surrogate, which UTF-8 cannot represent')
 }
 
 /** Avoids instanceof, because test runners that isolate modules create objects in other realms. */
@@ -80,5 +81,5 @@ function base64Bytes(at: string, text: string): Buffer {
   const hasValidLength = padding === '' ? joined.length % 4 !== 1 : joined.length % 4 === 0
   if (padding !== undefined && isWrapped && hasValidLength) return Buffer.from(joined, 'base64')
   const problem = padding === undefined || !isWrapped ? 'an invalid character' : 'an invalid length'
-  throw new TypeError(`${at} is not valid Base64: it has ${problem}`)
+  throw invalidKey(at, `is not valid Base64: it has ${problem}`)
 }

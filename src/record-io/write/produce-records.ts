@@ -226,8 +226,8 @@ export class TopicWriter {
     const message = at
       ? `${at}: ${topic}-${partition}: ${invalid.batchIndexErrorMessage ?? reason}`
       : `${topic}-${partition}: ${reason}`
-    if (isRetry) throw new RejectedRetryError(errorCode as ErrorCode, message)
-    throw new KafkaError(errorCode as ErrorCode, message)
+    const Rejection = isRetry ? RejectedRetryError : KafkaError
+    throw Object.assign(new Rejection(errorCode as ErrorCode, message), { keyPath: at })
   }
 }
 

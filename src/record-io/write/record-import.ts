@@ -6,6 +6,7 @@ import { requireNoOtherWriter } from '../../schema-registry/administration.js'
 import { isPlainValue, setSchemaId } from '../../schema-registry/decoding/framing.js'
 import type { SchemaRegistry } from '../../schema-registry/registry.js'
 import { groupBy } from '../../util/group-by.js'
+import type { Problem } from '../../util/key-path.js'
 import type { RecordSource } from '../read/record-source.js'
 import { ExportedSchemas } from '../schemas/exported-schemas.js'
 import type { RenumberingChoice } from '../schemas/schema-id-evidence.js'
@@ -120,17 +121,22 @@ export class RecordImport {
    * @throws KafkaError if a topic would reject a record
    */
   check(topics: ReadonlyMap<string, ImportTopic>, nowMs: number): string[] {
+    return this.findProblems(topics, nowMs).map(({ message }) => message)
+  }
+
+  /** Like {@link check}, but each warning about a record has its place. */
+  findProblems(topics: ReadonlyMap<string, ImportTopic>, nowMs: number): Problem[] {
     const warnings = [...topics].flatMap(
       ([name, { partitions, configs }]) =>
         this.summaries.get(name)?.check(name, partitions, configs, nowMs) ?? [],
     )
     for (const [name, { areConfigsDenied }] of topics) {
       if (!areConfigsDenied) continue
-      warnings.push(
-        `The records are not checked against the configs of topic ${name}, because the DescribeConfigs permission is missing`,
-      )
+      warnings.push({
+        message: `The records are not checked against the configs of topic ${name}, because the DescribeConfigs permission is missing`,
+      })
     }
-    return [...this.#warnings, ...warnings]
+    return [...[...this.#warnings].map((message) => ({ message })), ...warnings]
   }
 
   /**

@@ -188,7 +188,7 @@ export class RecordResend {
       return [...input.check(topics, options.nowMs()), ...(await input.validate(topics, options))]
     } catch (error) {
       if (!(error instanceof RejectedRecordError) || this.count === 1) throw error
-      const rejected = this.#selected.find(({ at }) => at === error.at)
+      const rejected = this.#selected.find(({ at }) => at === error.keyPath)
       if (rejected === undefined) throw error
       const { partition, offset } = rejected.stored
       error.message += `. To resend the other records, use a filter, or run samsa resend with --partition ${partition} --until ${offset}, then with --partition ${partition} --from ${offset + 1}, and with --partition N for any other partition`

@@ -1,4 +1,5 @@
 import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.js'
+import { invalidKey, keyProblem, type Problem } from '../../util/key-path.js'
 import { encodeBatch, type PreparedRecord, sizeBound } from './produce-records.js'
 
 /** Limits the partitions of a topic that is created only because a record names a high one. */
@@ -76,8 +77,9 @@ export class RecordSummary {
   impliedPartitions(topic: string): number {
     const { at, value } = this.#partition
     if (value < MAX_IMPLIED_PARTITIONS) return Math.max(value, 0) + 1
-    throw new TypeError(
-      `${at}.partition is ${value}, but a topic gets at most ${MAX_IMPLIED_PARTITIONS} partitions automatically: create ${topic} first`,
+    throw invalidKey(
+      `${at}.partition`,
+      `is ${value}, but a topic gets at most ${MAX_IMPLIED_PARTITIONS} partitions automatically: create ${topic} first`,
     )
   }
 
@@ -90,8 +92,9 @@ export class RecordSummary {
     const { at, value } = this.#partitionCount
     if (value < 0) return undefined
     if (value <= MAX_IMPLIED_PARTITIONS) return Math.max(value, this.impliedPartitions(topic))
-    throw new TypeError(
-      `${at}.partitionCount is ${value}, but a topic gets at most ${MAX_IMPLIED_PARTITIONS} partitions automatically: create ${topic} first`,
+    throw invalidKey(
+      `${at}.partitionCount`,
+      `is ${value}, but a topic gets at most ${MAX_IMPLIED_PARTITIONS} partitions automatically: create ${topic} first`,
     )
   }
 
@@ -101,7 +104,7 @@ export class RecordSummary {
    * @returns warnings
    * @throws KafkaError that names a record that the broker would reject
    */
-  check(topic: string, partitions: number, configs: TopicConfigs, nowMs: number): string[] {
+  check(topic: string, partitions: number, configs: TopicConfigs, nowMs: number): Problem[] {
     const partition = this.#partition
     if (partition.value >= partitions) {
       const cause = `the topic's partition count is ${partitions}`
@@ -120,7 +123,9 @@ export class RecordSummary {
     if (!keepsPartitions || exported < 0 || exported === partitions) return warnings
     return [
       ...warnings,
-      `The partition count of ${topic} is ${partitions}, but that of the exported topic was ${exported}. The records keep their partitions, so a producer may send the same key to another one`,
+      {
+        message: `The partition count of ${topic} is ${partitions}, but that of the exported topic was ${exported}. The records keep their partitions, so a producer may send the same key to another one`,
+      },
     ]
   }
 
@@ -145,7 +150,7 @@ export class RecordSummary {
     }
   }
 
-  #checkTimestamps(topic: string, configs: TopicConfigs, nowMs: number): string[] {
+  #checkTimestamps(topic: string, configs: TopicConfigs, nowMs: number): Problem[] {
     const [newest, oldest] = [this.#timestamp, this.#negatedTimestamp]
     const ageMs = nowMs + oldest.value
     const sides = [
@@ -161,7 +166,10 @@ export class RecordSummary {
     const retentionMs = configs('retention.ms')
     if (ageMs <= limit(retentionMs) || !configs('cleanup.policy')?.includes('delete')) return []
     return [
-      `${oldest.at} is already older than the retention.ms of topic ${topic} (${retentionMs} ms), so the next retention check may delete it and other old records. To keep them, set retention.ms to -1`,
+      keyProblem(
+        oldest.at,
+        `is already older than the retention.ms of topic ${topic} (${retentionMs} ms), so the next retention check may delete it and other old records. To keep them, set retention.ms to -1`,
+      ),
     ]
   }
 }
@@ -172,9 +180,9 @@ const limit = (text: string | null | undefined): number =>
 
 /** A topic would reject a record. */
 export class RejectedRecordError extends KafkaError {
-  /** @param at the record's place in its input */
+  /** @param keyPath the record's place in its input */
   constructor(
-    readonly at: string,
+    readonly keyPath: string,
     code: ErrorCode,
     message: string,
   ) {

@@ -130,6 +130,13 @@ t.test('a mistake in a schema names its file', async (t) => {
   )
 })
 
+t.test('a data file with the name of a seed section gets no line of that section', async (t) => {
+  const topic = '{ file: groups.csv, configs: { cleanup.policy: compact } }'
+  const text = `seed:\n  topics: { a: ${topic} }\n  groups: {}`
+  const project = projectWith(t, text, { 'groups.csv': 'id,name\n1,x' })
+  await t.rejects(startBroker({ project }), /\.yaml: groups\.csv: line 2: .*without a key$/)
+})
+
 t.test('files from Windows editors, empty sections and exact numbers are read', async (t) => {
   const text =
     '\ufeffasVersion: 4.0\r\nusers:\r\nconfig:\r\n  log.retention.ms: 9223372036854775807\r\nseed:\r\n  topics:\r\n'

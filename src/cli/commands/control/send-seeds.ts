@@ -14,6 +14,7 @@ import {
 import { diskStorage, requireFile, type SeedStorage } from '../../../harness/seed/seed-storage.js'
 import type { Of } from '../../../http/schema.js'
 import { importCommand } from '../../../record-io/write/import-command.js'
+import { addToMessage } from '../../../util/error-message.js'
 import { shellOption } from '../../../util/shell-quote.js'
 import type { CommandContext, CommandOutput } from '../../context/command.js'
 import { ControlApiError, type ControlClient, path } from '../../context/control-client.js'
@@ -89,20 +90,23 @@ async function load(
   seed: SeedFile,
   loaded: readonly string[],
 ): Promise<string[]> {
-  /** Adds the file and the broker's address, which the broker may not know. */
-  const complete = (message: string): string => {
-    const prefix = message.startsWith(`${seed.file}: `) ? '' : `${seed.file}: `
-    return prefix + message.replace(/samsa import \S+ FILE/g, () => seed.alternative)
-  }
+  // The broker suggests a command without the file's name and its own address.
+  const template = importCommand([seed.topic, 'FILE'], {})
+  const complete = (message: string): string => message.replaceAll(template, () => seed.alternative)
+  /** The broker knows the file's name only after an upload. */
+  let prefix = `${seed.file}: `
   try {
-    const { warnings = [] } = (await post(api, seed)) ?? (await upload(api, seed))
-    return warnings.map(complete)
+    let result = await post(api, seed)
+    if (result === undefined) {
+      prefix = ''
+      result = await upload(api, seed)
+    }
+    return (result.warnings ?? []).map((warning) => prefix + complete(warning))
   } catch (error) {
     const isRejected = error instanceof ControlApiError && error.code !== undefined
     if (isRejected || error instanceof TypeError) {
-      const before = loaded.length === 0 ? '' : ` (already loaded: ${loaded.join(', ')})`
-      // A suggested command must end its line.
-      error.message = complete(error.message).replace(/(?=\.\sTo )|$/, () => before)
+      error.message = prefix + complete(error.message)
+      if (loaded.length > 0) addToMessage(error, ` (already loaded: ${loaded.join(', ')})`)
     }
     throw error
   }

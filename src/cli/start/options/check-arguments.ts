@@ -76,7 +76,7 @@ export function checkArguments(args: StartArguments): void {
     throw new UsageError(`${nameOf(option)} cannot be used with ${nameOf(other)}${file}`)
   }
   const conflict = findConflict(args, nameOf)
-  if (conflict !== undefined) throw new UsageError(conflict)
+  if (conflict !== undefined) throw new UsageError(conflict.message)
   checkBrokerPorts(args)
   for (const host of args.tlsHosts) checkTlsHost(host)
   requireDistinctPorts(args)

@@ -48,6 +48,6 @@ function parseFlag(parsed: ParsedArguments, flag: string, schema: JsonSchema): u
   const text = parsed.value(flag)!
   const value = schema.type === 'integer' && isUnsignedInteger(text) ? Number(text) : text
   const problem = validationError(schema, value, `--${flag}`)
-  if (problem !== undefined) throw new UsageError(problem)
+  if (problem !== undefined) throw new UsageError(problem.message)
   return value
 }

@@ -16,7 +16,7 @@ const TOPICS = open(object({}, { topics: list(open(object({ topic: text() }))), 
 function parseJson<T>(schema: Schema<T>, json: string): T {
   const value: unknown = JSON.parse(json)
   const error = validationError(schema, value, 'file')
-  if (error !== undefined) throw new Error(error)
+  if (error !== undefined) throw new Error(error.message)
   return value as T
 }
 

@@ -274,9 +274,14 @@ async function importChunks(
 }
 
 /** @param line the first line of the chunk that failed */
-function describeEarlierChunks({ message, status }: ApiError, line: number, token: string): string {
+function describeEarlierChunks(
+  { code, advice, status }: ApiError,
+  line: number,
+  token: string,
+): string {
   const written = `\nEarlier requests wrote all records before line ${line}.`
-  if (message.includes('resume token')) return written
+  // The dry run has accepted the lines, so a bad request has a wrong token.
+  if (advice.length > 0 || code === 'BAD_REQUEST') return written
   const doubt = status ? '' : ' The last request got no response, and may have written later ones.'
   return `${written}${doubt} To continue there, enter the resume token ${token}`
 }

@@ -15,6 +15,7 @@ import { MAX_SETTLE_MS } from '../../api/processing-waits.js'
 import { withNumericTimes } from '../../api/query-times.js'
 import type { WaitFinding } from '../../api/test-warnings.js'
 import { WaitTimeoutError } from '../../checks/errors.js'
+import { DEFAULT_WAIT_MS } from '../../checks/wait-timeout.js'
 import type { ControlContext } from '../context.js'
 import {
   DoneWithWarnings,
@@ -33,7 +34,11 @@ const MAX_WAIT_MS = 240_000
 /** Maximum number of observed items in a timeout response. The most recent are kept. */
 const MAX_OBSERVED = 100
 
-export const timeoutMs = integer('Timeout in ms of system time (default: 10000).', 0, MAX_WAIT_MS)
+export const timeoutMs = integer(
+  `Timeout in ms of system time (default: ${DEFAULT_WAIT_MS}).`,
+  0,
+  MAX_WAIT_MS,
+)
 
 const allowSkipped = flag(
   "Count the test's records before a consumer's start, or that no group reads, as processed.",

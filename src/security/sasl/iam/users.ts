@@ -1,3 +1,5 @@
+import { errorAt } from '../../../util/key-path.js'
+
 /** The setting that lists the access keys. */
 export const IAM_USERS = 'samsa.iam.users'
 /** The mechanisms that carry Amazon MSK's signed requests. */
@@ -9,10 +11,10 @@ export type IamUsers = ReadonlyMap<string, string>
 /** @throws TypeError that quotes neither value, because they may have been swapped */
 export function checkIamUser(keyId: string, secret: unknown, source: string): void {
   if (!/^[\w.@-]+$/.test(keyId)) {
-    throw new TypeError(`${source}: a key ID must consist of letters, digits and . _ @ -`)
+    throw errorAt(source, 'a key ID must consist of letters, digits and . _ @ -')
   }
   if (typeof secret !== 'string' || !/^[^\s,]+$/.test(secret)) {
-    throw new TypeError(`${source}: a secret must be a non-empty string without spaces or commas`)
+    throw errorAt(source, 'a secret must be a non-empty string without spaces or commas')
   }
 }
 
@@ -29,7 +31,7 @@ export function parseIamUsers(entries: readonly string[], source: string): IamUs
     const keyId = entry.slice(0, colon)
     const secret = entry.slice(colon + 1)
     checkIamUser(keyId, secret, source)
-    if (users.has(keyId)) throw new TypeError(`${source}: a key ID is specified twice`)
+    if (users.has(keyId)) throw errorAt(source, 'a key ID is specified twice')
     users.set(keyId, secret)
   }
   return users

@@ -85,7 +85,7 @@ function validateResponse(method: string, path: string, json: unknown): void {
   )
   if (route === undefined || 'mediaType' in route.responseSchema) return
   const problem = validationError(route.responseSchema, json, 'the response')
-  if (problem !== undefined) throw new Error(`${method} ${path}: ${problem}`)
+  if (problem !== undefined) throw new Error(`${method} ${path}: ${problem.message}`)
 }
 
 export class RawHttp {
