@@ -183,6 +183,7 @@ const ci = [
     tools: ['chromium', 'kcat'],
     timeoutSeconds: 900,
   },
+  { name: 'example-exactly-once-client', files: ['packaging/examples/exactly-once-client'] },
   { name: 'slow-recordings', files: ['oracle/slow-recordings'] },
   {
     name: 'slow-integration',
@@ -565,6 +566,12 @@ const full = [
     files: ['compat/avro'],
     tools: ['jdk', 'mvn', 'apache avro'],
     timeoutSeconds: 600,
+  },
+  {
+    name: 'transaction-errors',
+    files: ['compat/transaction-errors'],
+    tools: ['jdk', 'maven', 'latest kafka'],
+    timeoutSeconds: 900,
   },
   {
     name: 'streams-tasks',

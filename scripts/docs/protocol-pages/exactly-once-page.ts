@@ -45,7 +45,8 @@ const LOOP = `# Exactly-once processing
 
 A consume-transform-produce client writes its output records and its input offsets in one transaction. This page describes its loop,
 and its action after each error. A [conversation](conversations.md#an-application-consumes-processes-and-produces-in-transactions)
-shows the requests in order. Consumers of the output must use [read_committed](rules.md#filtering-aborted-records).
+shows the requests in order, and an [example client](../../examples/README.md#a-client-without-a-kafka-library) follows this page.
+Consumers of the output must use [read_committed](rules.md#filtering-aborted-records).
 
 ## Choose the versions
 
@@ -74,7 +75,7 @@ Read the cluster's [transaction version](rules.md#transaction-versions) from [Ap
 
 1. **Send a heartbeat** when one is due, and [apply a new assignment](#change-the-assignment). Heartbeats are also due during long retries.
 2. **Find the position** of each owned partition that has none. Send [OffsetFetch](offset-fetch.md) with \`requireStable\`, and name the
-   partitions. If the offset is -1, use the earliest offset from [ListOffsets](list-offsets.md). To start at the latest offset instead,
+   partitions. The member id is optional. If the offset is -1, use the earliest offset from [ListOffsets](list-offsets.md). To start at the latest offset instead,
    look it up once and commit it before you process records. Otherwise a rewind skips records.
 3. **[Fetch](fetch.md)** with \`isolationLevel\` 1, and [remove aborted records](rules.md#filtering-aborted-records) and markers.
    If no [position](rules.md#the-next-fetch-offset) has advanced, return to step 1 without a transaction.

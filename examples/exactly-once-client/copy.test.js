@@ -1,0 +1,181 @@
+// Runs copy.js through faults, and checks that the output has every committed input record once.
+import assert from 'node:assert/strict'
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { describe, test } from 'node:test'
+import { fileURLToPath } from 'node:url'
+import { startBroker } from 'samsa'
+import { Cluster } from './src/cluster.js'
+import { Producer } from './src/producer.js'
+
+const COPY = fileURLToPath(new URL('copy.js', import.meta.url))
+const GROUP = 'copiers'
+const PARTITIONS = [0, 1, 2]
+const FREQUENT_HEARTBEATS = {
+  'group.consumer.heartbeat.interval.ms': '100',
+  'group.consumer.min.heartbeat.interval.ms': '100',
+}
+const PATIENTLY = { timeoutMs: 60_000 }
+
+/** A broker with an input and an output topic, and the copiers that a test starts. */
+class Pipeline {
+  /** The values of the committed input records, by partition. */
+  #expected = PARTITIONS.map(() => [])
+
+  static async start(t, isVersion2) {
+    const broker = await startBroker({ config: FREQUENT_HEARTBEATS })
+    const cluster = new Cluster(broker.bootstrapServers, 'source')
+    const pipeline = new Pipeline(broker, new Producer(cluster, 'input', 'source'))
+    t.after(async () => {
+      for (const { child } of pipeline.copiers) child.kill('SIGKILL')
+      cluster.close()
+      await broker.close()
+    })
+    // A broker without EndTxn v5 does not list the feature transaction.version.
+    if (!isVersion2) broker.faults.capVersions('EndTxn', 4)
+    assert.equal((await cluster.transactionVersion()) >= 2, isVersion2)
+    for (const name of ['input', 'output']) {
+      await broker.createTopic(name, { partitions: PARTITIONS.length })
+    }
+    await pipeline.source.start()
+    return pipeline
+  }
+
+  constructor(broker, source) {
+    this.broker = broker
+    this.source = source
+    this.copiers = []
+  }
+
+  /** Writes an aborted and a committed transaction to every input partition. */
+  async addInput() {
+    const recordOf = (text) => {
+      const value = Buffer.from(text)
+      return { timestamp: BigInt(Date.now()), key: null, value, headers: [] }
+    }
+    for (const partition of PARTITIONS) await this.source.send(partition, [recordOf('aborted')])
+    await this.source.abort()
+    for (const [partition, values] of this.#expected.entries()) {
+      const added = [0, 1, 2].map((index) => `${partition}-${values.length + index}`)
+      await this.source.send(partition, added.map(recordOf))
+      values.push(...added)
+    }
+    await this.source.commit()
+  }
+
+  /** Starts copy.js, whose client id is its transactional id. */
+  startCopier(id) {
+    const args = [COPY, this.broker.bootstrapServers, 'input', 'output', GROUP, id]
+    const child = spawn(process.execPath, args)
+    const copier = { child, output: '', exit: once(child, 'close').then(([code]) => code) }
+    for (const stream of [child.stdout, child.stderr]) {
+      stream.on('data', (chunk) => {
+        copier.output += chunk
+      })
+    }
+    this.copiers.push(copier)
+    return copier
+  }
+
+  /** Waits until the group has committed all input, and no output transaction is open. */
+  async assertCopiedOnce() {
+    await this.broker.waitForProcessed(GROUP, 'input', PATIENTLY)
+    await this.broker.waitForMessages('output', this.#expected.flat().length, PATIENTLY)
+    const records = await this.broker.topic('output').records()
+    const valuesOf = (index) =>
+      records.filter(({ partition }) => partition === index).map(({ value }) => value)
+    assert.deepEqual(PARTITIONS.map(valuesOf), this.#expected)
+  }
+
+  /** Copies more input, which also reveals a transaction that was committed late or skipped records. */
+  async assertContinues() {
+    await this.assertCopiedOnce()
+    await this.addInput()
+    await this.assertCopiedOnce()
+  }
+}
+
+/** Stops a copier, and returns its output. */
+async function stop(copier) {
+  copier.child.kill()
+  assert.equal(await copier.exit, 0, copier.output)
+  return copier.output
+}
+
+for (const isVersion2 of [true, false]) {
+  describe(`transaction version ${isVersion2 ? 2 : 0}`, () => {
+    test('lost responses', async (t) => {
+      const pipeline = await Pipeline.start(t, isVersion2)
+      const apis = [
+        ...['InitProducerId', 'ConsumerGroupHeartbeat', 'OffsetFetch', 'ListOffsets', 'Fetch'],
+        ...['Produce', 'TxnOffsetCommit', 'EndTxn'],
+        ...(isVersion2 ? [] : ['AddPartitionsToTxn', 'AddOffsetsToTxn']),
+      ]
+      const faults = apis.map((api) =>
+        pipeline.broker.faults.disconnect(api, 'after', { clientId: 'a' }).times(2),
+      )
+      await pipeline.addInput()
+      const copier = pipeline.startCopier('a')
+      for (const fault of faults) await fault.waitForHits(2, PATIENTLY)
+      await pipeline.assertContinues()
+      assert.doesNotMatch(await stop(copier), /Aborted|Stopped/)
+    })
+
+    test('a batch that is written, but reported as failed', async (t) => {
+      const pipeline = await Pipeline.start(t, isVersion2)
+      const selector = { topic: 'output', partition: 1, when: 'after' }
+      pipeline.broker.faults.error('Produce', 'UNKNOWN_SERVER_ERROR', selector).once()
+      await pipeline.addInput()
+      const copier = pipeline.startCopier('a')
+      await pipeline.assertContinues()
+      assert.match(await stop(copier), /Aborted, because Produce failed/)
+    })
+
+    test('a second instance fences the first', async (t) => {
+      const pipeline = await Pipeline.start(t, isVersion2)
+      const { faults } = pipeline.broker
+      const commit = faults.breakpoint('EndTxn', 'before', { clientId: 'a' })
+      await pipeline.addInput()
+      const first = pipeline.startCopier('a')
+      await commit.waitForHits(1, PATIENTLY)
+      pipeline.startCopier('a')
+      await pipeline.broker.waitForGroup(GROUP, { members: 2, ...PATIENTLY })
+      await commit.stop()
+      assert.equal(await first.exit, 1)
+      assert.match(first.output, /Stopped: EndTxn failed: PRODUCER_FENCED/)
+      await pipeline.assertContinues()
+    })
+
+    test('a member joins during a transaction, and the first one leaves', async (t) => {
+      const pipeline = await Pipeline.start(t, isVersion2)
+      const { broker } = pipeline
+      const offsets = broker.faults.breakpoint('TxnOffsetCommit', 'before', { clientId: 'a' })
+      await pipeline.addInput()
+      const first = pipeline.startCopier('a')
+      await offsets.waitForHits(1, PATIENTLY)
+      const second = pipeline.startCopier('b')
+      await broker.waitForGroup(GROUP, { members: 2, ...PATIENTLY })
+      await offsets.stop()
+      await broker.waitForGroup(GROUP, { members: 2, state: 'Stable', ...PATIENTLY })
+      await pipeline.assertContinues()
+      await stop(first)
+      await pipeline.assertContinues()
+      assert.match(await stop(second), /Committed/)
+    })
+
+    test('a member loses its partitions during a transaction', async (t) => {
+      const pipeline = await Pipeline.start(t, isVersion2)
+      const { broker } = pipeline
+      const offsets = broker.faults.breakpoint('TxnOffsetCommit', 'before', { clientId: 'a' })
+      await pipeline.addInput()
+      const first = pipeline.startCopier('a')
+      await offsets.waitForHits(1, PATIENTLY)
+      await broker.faults.evict(GROUP)
+      pipeline.startCopier('b')
+      await broker.waitForProcessed(GROUP, 'input', PATIENTLY)
+      await offsets.stop()
+      await pipeline.assertContinues()
+      assert.match(await stop(first), /Aborted, because TxnOffsetCommit failed: UNKNOWN_MEMBER_ID/)
+    })
+  })
+}
