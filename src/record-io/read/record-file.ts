@@ -1,4 +1,4 @@
-import { framed } from '../../schema-registry/decoding/framing.js'
+import { framed, UNREGISTERED_ID } from '../../schema-registry/decoding/framing.js'
 import { withAdvice } from '../../util/error-message.js'
 import { SizeLimitError, textChunks } from '../../util/text.js'
 import { jsonItems, jsonRowParser } from '../json/json-lines.js'
@@ -188,7 +188,7 @@ async function* avroEvents(
       return {
         at,
         topic,
-        record: events.record(at, json ?? null, framed(0, bytes)),
+        record: events.record(at, json ?? null, framed(UNREGISTERED_ID, bytes)),
         avroSchema: schema,
       }
     })

@@ -13,7 +13,7 @@ import {
 
 type Unit = NonNullable<RowOptions['timestampUnit']>
 
-const UNIT_NANOS = { s: 1_000_000_000n, ms: NANOS_PER_MS, us: 1000n, ns: 1n }
+export const UNIT_NANOS = { s: 1_000_000_000n, ms: NANOS_PER_MS, us: 1000n, ns: 1n }
 const UNIT_NAMES: Readonly<Record<Unit, string>> = {
   s: 'epoch seconds',
   ms: 'epoch milliseconds',
@@ -21,7 +21,7 @@ const UNIT_NAMES: Readonly<Record<Unit, string>> = {
   ns: 'epoch nanoseconds',
   date: 'the digits of a date',
 }
-const NUMBER = /^(\d{1,19})(?:\.(\d{1,20}))?$/
+export const EPOCH_NUMBER = /^(\d{1,19})(?:\.(\d{1,20}))?$/
 /** Epoch seconds in January 2038. Ten digits above this are more likely the milliseconds of a few weeks. */
 const MAX_PLAUSIBLE_SECONDS = 2 ** 31
 
@@ -29,6 +29,13 @@ const inUnit = (timestampUnit: Unit): Reading => ({
   action: `read it as ${UNIT_NAMES[timestampUnit]}`,
   options: { timestampUnit },
 })
+
+/** Returns the likely unit of an epoch time. Milliseconds have 12 or 13 digits from 1973 to 2286. */
+export function unitByDigits(digits: number): Unit {
+  if (digits < 12) return 's'
+  if (digits < 14) return 'ms'
+  return digits < 17 ? 'us' : 'ns'
+}
 
 /** Converts the timestamps of one file to epoch milliseconds. */
 export class TimestampColumn {
@@ -56,7 +63,7 @@ export class TimestampColumn {
 
   /** Converts a record's `timestamp` from the column's unit, if it is a number. @throws TypeError */
   ofRecord(at: string, text: string): number | undefined {
-    return NUMBER.test(text) ? this.ofEvent(`${at}.timestamp`, text) : undefined
+    return EPOCH_NUMBER.test(text) ? this.ofEvent(`${at}.timestamp`, text) : undefined
   }
 
   /**
@@ -80,22 +87,18 @@ export class TimestampColumn {
   }
 
   #likelyUnit(text: string): Unit {
-    const digits = NUMBER.exec(text)?.[1]?.length
+    const digits = EPOCH_NUMBER.exec(text)?.[1]?.length
     if (digits === undefined) return 'ms'
     // Some milliseconds in 1976 look like dates, so only the first row is evidence.
     const isDate = this.#isFirst && compactDateMs(text) !== undefined
     this.#isFirst = false
-    if (isDate) return 'date'
-    // Milliseconds have 12 or 13 digits from 1973 to 2286.
-    if (digits < 12) return 's'
-    if (digits < 14) return 'ms'
-    return digits < 17 ? 'us' : 'ns'
+    return isDate ? 'date' : unitByDigits(digits)
   }
 
   /** @param type an Avro logical type */
   #convert(text: string, type: string | undefined): number | undefined {
     const { unit } = this
-    const [, whole, fraction = ''] = NUMBER.exec(text) ?? []
+    const [, whole, fraction = ''] = EPOCH_NUMBER.exec(text) ?? []
     if (whole === undefined) return timestampMs(text)
     if (unit === 'date') return compactDateMs(text)
     const nanos = type && !unit ? unitNanos(type) : UNIT_NANOS[unit ?? 'ms']

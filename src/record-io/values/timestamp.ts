@@ -36,7 +36,7 @@ const TIME_WORD = new RegExp(
   'i',
 )
 
-const FORMATS: readonly RegExp[] = [
+export const DATE_FORMATS: readonly RegExp[] = [
   // 2026/1/15 10:00 UTC
   String.raw`(?<year>\d{4})[-/. ] ?(?<month>\d\d?)(?:[-/. ] ?${DAY}\.?${OPTIONAL_TIME})?`,
   // 2026-Jan-15 10:00 and 2026 15 Jan 10:00
@@ -56,7 +56,8 @@ const FORMATS: readonly RegExp[] = [
   String.raw`(?<year>\d{4})(?<month>\d\d)(?<day>\d\d)T(?<hour>\d\d)(?<minute>\d\d)(?<second>\d\d)?${ZONE}`,
 ].map((source) => new RegExp(`^${source}$`, 'i'))
 
-type Fields = Readonly<Record<string, string | undefined>>
+/** The groups of a match of one of the {@link DATE_FORMATS}. */
+export type DateFields = Readonly<Record<string, string | undefined>>
 
 /** Converts a record's timestamp. Returns undefined if it is invalid, ambiguous or impossible. */
 export function timestampMs(timestamp: unknown): number | undefined {
@@ -101,15 +102,16 @@ function toIso(text: string): string {
   return fields === undefined ? '' : isoOf(fields)
 }
 
-const isoOf = (fields: Fields): string => `${dateOf(fields)}T${timeOf(fields)}${offsetOf(fields)}`
+const isoOf = (fields: DateFields): string =>
+  `${dateOf(fields)}T${timeOf(fields)}${offsetOf(fields)}`
 
-function fieldsInAnyOrder(text: string): Fields | undefined {
+function fieldsInAnyOrder(text: string): DateFields | undefined {
   const spaced = text.trim().replace(/\s+/g, ' ')
   return fieldsOf(spaced) ?? fieldsOf(withTimeLast(spaced))
 }
 
-function fieldsOf(text: string): Fields | undefined {
-  for (const format of FORMATS) {
+function fieldsOf(text: string): DateFields | undefined {
+  for (const format of DATE_FORMATS) {
     const fields = format.exec(text)?.groups
     if (fields !== undefined) return fields
   }
@@ -126,19 +128,20 @@ function withTimeLast(text: string): string {
 
 const padded = (number: string | number = 0): string => String(number).padStart(2, '0')
 
-function dateOf({ year = '', month = '', day = '1' }: Fields): string {
+function dateOf({ year = '', month = '', day = '1' }: DateFields): string {
   // RFC 2822, section 4.3.
   const century = Number(year) < 50 ? '20' : '19'
   return `${year.padStart(4, century)}-${padded(MONTHS.indexOf(month.toLowerCase()) + 1 || month)}-${padded(day)}`
 }
 
-function timeOf({ hour, minute, second, fraction = '0', half }: Fields): string {
+function timeOf({ hour, minute, second, fraction = '0', half }: DateFields): string {
   if (half && Number(hour) > 12) return ''
   const hours = half ? (Number(hour) % 12) + (half.toLowerCase() === 'p' ? 12 : 0) : hour
   return `${padded(hours)}:${padded(minute)}:${padded(second)}.${fraction.slice(0, 9)}`
 }
 
-function offsetOf({ sign, hours, minutes, zone, lastOffset }: Fields): string {
+/** Returns the zone as ISO 8601 writes it, or an empty string for the local zone. */
+export function offsetOf({ sign, hours, minutes, zone, lastOffset }: DateFields): string {
   if (lastOffset !== undefined) return lastOffset.replace(/^\w+/, 'Z')
   if (sign !== undefined) return `${sign}${padded(hours)}:${padded(minutes)}`
   return zone === undefined ? '' : (ZONES[zone.toUpperCase()] ?? 'Z')

@@ -1,10 +1,9 @@
 import { isUtf8 } from '../../env/values.js'
 import { encodedData } from '../../schema-registry/decoding/framing.js'
-import type { SchemaSource } from '../../schema-registry/format.js'
 import type { Formats } from '../../schema-registry/formats.js'
-import type { SchemaType } from '../../schema-registry/model.js'
 import type { RecordSource } from '../read/record-source.js'
-import { type ExportedSchema, versionKey } from '../schemas/exported-schemas.js'
+import type { ExportedSchema } from '../schemas/exported-schemas.js'
+import { exportedSchema, type KnownSchema } from '../schemas/known-schema.js'
 import type { RecordContent } from './produce-records.js'
 
 const PREVIEW_RECORDS = 5
@@ -22,11 +21,6 @@ export type Shown = string | null | { readonly base64: string }
 
 type Decode = (record: RecordContent, part: 'key' | 'value') => Promise<string | undefined>
 
-interface KnownSchema {
-  readonly schema: { readonly id: number; readonly schemaType: SchemaType }
-  readonly source: SchemaSource
-}
-
 /** Returns a decoder for data that uses a file's schemas, or the one that serializes its values. */
 export function previewDecoder(
   formats: Formats,
@@ -36,28 +30,12 @@ export function previewDecoder(
   return async (record, part) => {
     const encoded = encodedData(record, part)
     if (encoded === undefined) return undefined
-    const schema = exported.find(({ id, guid }) => id === encoded.schema || guid === encoded.schema)
     const known =
-      part === 'value' && serializer
-        ? serializer
-        : schema && { schema, source: sourceOf(schema, exported) }
+      part === 'value' && serializer ? serializer : exportedSchema(encoded.schema, exported)
     if (known === undefined) return undefined
     const [text] = await formats.decode(known.schema.schemaType, known.source, [encoded.data])
     return text && 'json' in text ? text.json : undefined
   }
-}
-
-/** An export lists each schema after those that it references. */
-function sourceOf(root: ExportedSchema, exported: readonly ExportedSchema[]): SchemaSource {
-  const wanted = [...root.references]
-  const references: { name: string; schema: string }[] = []
-  for (const each of exported.toReversed()) {
-    const name = wanted.find((reference) => versionKey(reference) === versionKey(each))?.name
-    if (name === undefined) continue
-    references.unshift({ name, schema: each.schema })
-    wanted.push(...each.references)
-  }
-  return { schema: root.schema, references }
 }
 
 /** Returns the first records of a source. */

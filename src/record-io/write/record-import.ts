@@ -46,6 +46,8 @@ export interface WriteOptions {
   readonly nowMs: () => number
   /** The result of {@link RecordImport.progress} (default: nothing was written before). */
   readonly progress?: WriteProgress
+  /** Replaces the checked input with records of the same kind, such as those of a replay. */
+  readonly source?: RecordSource | undefined
   readonly identify?: Identify
   readonly guard?: SendBatch | undefined
   /** Called after each batch. */
@@ -105,6 +107,11 @@ export class RecordImport {
   get subjects(): string[] {
     const avro = [...this.#avroSchemas.keys()].map((topic) => `${topic}-value`)
     return [...new Set([...this.schemas.schemas.map(({ subject }) => subject), ...avro])]
+  }
+
+  /** Returns the schema of the Avro file from which a topic's values come. */
+  avroSchemaOf(topic: string): string | undefined {
+    return this.#avroSchemas.get(topic)?.schema
   }
 
   get count(): number {
@@ -216,7 +223,7 @@ export class RecordImport {
   /** @throws KafkaError */
   async write(options: WriteOptions): Promise<void> {
     const { brokers, topics, nowMs, identify, progress = this.progress(topics) } = options
-    const { guard = (_, send) => send(), onWritten } = options
+    const { guard = (_, send) => send(), onWritten, source = this.source } = options
     this.#progress = progress
     const writers = new Map<string, TopicWriter>()
     for (const [name, { partitions, configs }] of topics) {
@@ -226,8 +233,8 @@ export class RecordImport {
       writers.set(name, new TopicWriter(brokers, topic, nowMs, identify))
     }
     if (writers.size === 0) return
-    await progress.verify(this.#partitioned(topics, nowMs))
-    for await (const batch of this.#partitioned(topics, nowMs)) {
+    await progress.verify(this.#partitioned(this.source, topics, nowMs))
+    for await (const batch of this.#partitioned(source, topics, nowMs)) {
       const { topic, partition, timestamp } = batch
       const track: TrackBatch<Row> = async (_, records, send) => {
         const produced = await progress.track({ topic, partition, records }, () =>
@@ -244,13 +251,14 @@ export class RecordImport {
 
   /** Reads the input, and yields the final records of each chunk by partition, with their default timestamp. */
   async *#partitioned(
+    source: RecordSource,
     topics: WriteOptions['topics'],
     nowMs: () => number,
   ): AsyncGenerator<Batch & { readonly timestamp: number }> {
     const targets = new Map(
       [...topics].map(([name, each]) => [name, { count: 0, choose: partitioner(each.partitions) }]),
     )
-    for await (const chunk of this.source()) {
+    for await (const chunk of source()) {
       for (const [topic, own] of groupByTopic((await this.#schemaImport?.adapt(chunk)) ?? chunk)) {
         const target = targets.get(topic)
         if (target === undefined) continue

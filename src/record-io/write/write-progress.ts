@@ -117,13 +117,18 @@ export class WriteProgress {
     return result
   }
 
+  /** Returns the batch that may have been written despite an error. */
+  unconfirmed(error: Error): Batch | undefined {
+    return isRejection(error) ? undefined : this.#inFlight
+  }
+
   /**
    * Adds the progress to an error, unless certainly nothing was written.
    *
    * @param count the number of records in the input
    */
   addTo(error: Error, count: number, advise: ResumeAdvice | undefined): void {
-    const unknown = isRejection(error) ? undefined : this.#inFlight
+    const unknown = this.unconfirmed(error)
     if (this.written === 0 && unknown === undefined) return
     addFailureReport(error, {
       amount: `${this.written} of ${count}`,

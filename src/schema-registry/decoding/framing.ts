@@ -13,6 +13,8 @@ export interface EncodedData {
 
 /** Record headers that carry the schema id if the key or value has no prefix. */
 export const HEADERS = { key: '__key_schema_id', value: '__value_schema_id' } as const
+/** The placeholder for the id of a schema that is not registered yet. */
+export const UNREGISTERED_ID = 2 ** 31 - 1
 const ID_MAGIC = 0
 const GUID_MAGIC = 1
 const ID_END = 5

@@ -1,6 +1,14 @@
 /** JSON that retains the schema types of its values, so that filters need not infer them from text. */
 import { NANOS_PER_DAY, NANOS_PER_MS } from '../../util/iso-8601.js'
-import { buildJson, isArray, isObject, type Json, JsonNumber, printJson } from '../../util/json.js'
+import {
+  buildJson,
+  isArray,
+  isObject,
+  type Json,
+  type JsonBuilder,
+  JsonNumber,
+  printJson,
+} from '../../util/json.js'
 import { shortestFloat } from './numbers.js'
 
 /** Avro's logical types for dates and times, whose values are numbers. */
@@ -93,12 +101,15 @@ export function valueTypes(root: Json): ValueTypes {
 }
 
 /** Parses a text and restores the types of its values. @throws JsonError */
-export function parseTypedJson(text: string, types: ValueTypes | undefined): Json {
+export const parseTypedJson = (text: string, types: ValueTypes | undefined): Json =>
+  buildJson(text, typedBuilder(types))
+
+export function typedBuilder(types: ValueTypes | undefined): JsonBuilder<Json> {
   const typed = (value: string | JsonNumber, offset: number): Json => {
     const type = types?.get(offset)
     return typeof type !== 'string' || type === 'branch' ? value : new TypedScalar(type, value)
   }
-  return buildJson<Json>(text, {
+  return {
     literal: (value, _, offset) => (typeof value === 'string' ? typed(value, offset) : value),
     number: (digits, offset) => typed(new JsonNumber(digits), offset),
     array: (items) => items,
@@ -108,5 +119,5 @@ export function parseTypedJson(text: string, types: ValueTypes | undefined): Jso
       if (typeof type === 'object') return new AliasedObject(members, type)
       return type === 'branch' ? new NamedBranch(members) : new Map(members)
     },
-  })
+  }
 }

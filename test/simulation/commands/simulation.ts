@@ -1,5 +1,6 @@
 import { Variation } from '../../support/variation.js'
 import { CommandCluster } from './cluster.js'
+import { simulatePacedWrite } from './paced-writes.js'
 import { simulatePosition } from './positions.js'
 import { READ_COMMANDS, simulateRead } from './reads.js'
 import { simulateWrite, WRITE_COMMANDS } from './writes.js'
@@ -7,6 +8,8 @@ import { simulateWrite, WRITE_COMMANDS } from './writes.js'
 const COMMANDS = [...Object.keys(READ_COMMANDS), ...Object.keys(WRITE_COMMANDS)]
 /** One in this number of seeds also runs a reset or a trim. */
 const POSITION_INTERVAL = 5
+/** One in this number of seeds also runs a paced write. */
+const PACED_INTERVAL = 4
 
 /**
  * Runs one command with generated options and disturbances. Consecutive seeds run different commands.
@@ -24,6 +27,7 @@ export async function simulateCommand(seed: number, isVaried = true): Promise<st
   const name = COMMANDS[seed % COMMANDS.length]!
   const simulate = name in READ_COMMANDS ? simulateRead : simulateWrite
   const events = await run((cluster) => simulate(cluster, name))
-  if (!isVaried || seed % POSITION_INTERVAL !== 0) return events
-  return [...events, ...(await run(simulatePosition))]
+  if (isVaried && seed % POSITION_INTERVAL === 0) events.push(...(await run(simulatePosition)))
+  if (isVaried && seed % PACED_INTERVAL === 0) events.push(...(await run(simulatePacedWrite)))
+  return events
 }

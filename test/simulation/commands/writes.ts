@@ -96,7 +96,11 @@ export async function simulateWrite(cluster: CommandCluster, name: string): Prom
     input.checkStderr?.(first.stderr)
     return run.events
   }
-  const token = adviceOf(first, input, await target.log())
+  const log = await target.log()
+  const token = adviceOf(first, (place) => {
+    const { value } = input.records.find((each) => each.place === place)!
+    return log.some((each) => each.value === value)
+  })
   const optional = (token && (await input.grow?.())) || []
   const args = token ? [...input.args, `--resume=${token}`] : input.args
   const second = await samsa(cluster, args, input.stdin)
@@ -107,16 +111,14 @@ export async function simulateWrite(cluster: CommandCluster, name: string): Prom
 }
 
 /** Chooses a resume token as the error advises. Without one, the command is simply repeated. */
-function adviceOf(
+export function adviceOf(
   { stderr }: CommandProcess,
-  { records }: Input,
-  log: readonly LoggedRecord[],
+  isWritten: (place: string) => boolean,
 ): string | undefined {
   const [ifMissing, ifWritten] = [...stderr.matchAll(/--resume (\S+)/g)].map(([, token]) => token)
   if (ifWritten === undefined) return ifMissing
   const place = /the batch that ends with (.*) may also have been written/.exec(stderr)![1]
-  const { value } = records.find((each) => each.place === place)!
-  return log.some((each) => each.value === value) ? ifWritten : ifMissing
+  return isWritten(place!) ? ifWritten : ifMissing
 }
 
 function checkTarget(

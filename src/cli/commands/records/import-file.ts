@@ -1,12 +1,16 @@
-import { Admin } from '../../../admin/admin.js'
 import { fileChunks, namedPathType } from '../../../env/disk/host-files.js'
 import { systemClock } from '../../../env/time/clock.js'
 import type { KafkaOperations } from '../../../operations/kafka-operations.js'
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
 import type { FileContent } from '../../../record-io/read/file-content.js'
 import { type FileOptions, recordFile } from '../../../record-io/read/record-file.js'
 import { partitionedByKey, type RecordSource } from '../../../record-io/read/record-source.js'
 import { checkRowOptions, flagOf, ROW_OPTIONS } from '../../../record-io/read/row-options.js'
+import { mergedByTime } from '../../../record-io/replay/merge-partitions.js'
+import { withoutWaiting } from '../../../record-io/replay/pacer.js'
+import { RecordSpool } from '../../../record-io/replay/record-spool.js'
+import { Replay, type ReplayOptions } from '../../../record-io/replay/replay.js'
+import { ValueEditor } from '../../../record-io/replay/value-editor.js'
+import { avroFileSchema, type KnownSchema } from '../../../record-io/schemas/known-schema.js'
 import {
   type Part,
   RENUMBERINGS,
@@ -18,30 +22,27 @@ import {
   schemaSerializer,
 } from '../../../record-io/schemas/schema-serializer.js'
 import { serializedSource } from '../../../record-io/schemas/serialized-source.js'
-import { importCommand, resumeCommand } from '../../../record-io/write/import-command.js'
+import { importCommand } from '../../../record-io/write/import-command.js'
 import {
   type PreviewRecord,
   previewDecoder,
   previewOf,
-  type Shown,
 } from '../../../record-io/write/import-preview.js'
-import {
-  describeTarget,
-  type ImportTopic,
-  RecordImport,
-  type WriteOptions,
-} from '../../../record-io/write/record-import.js'
+import { RecordImport } from '../../../record-io/write/record-import.js'
 import type { WriteProgress } from '../../../record-io/write/write-progress.js'
-import { listed } from '../../../util/format.js'
+import { formatDuration, listed } from '../../../util/format.js'
 import { shellOption } from '../../../util/shell-quote.js'
 import type { CommandContext, CommandOutput } from '../../context/command.js'
 import { openSchemaStore, type SchemaStore } from '../../context/schema-store.js'
 import { UsageError, withUsageErrors } from '../../parsing/usage.js'
 import { Progress } from '../../terminal/progress.js'
-import { cell, table, timeText } from '../../terminal/table.js'
+import { cell } from '../../terminal/table.js'
 import { errorLine } from '../../terminal/terminal.js'
-import { guardedWrite } from './guarded-write.js'
+import { previewTable } from './preview-table.js'
+import { replayOptionsOf } from './replay-options.js'
 import { plainValueWarnings } from './subject-warning.js'
+import { checkForTopic, createTopic, type PlannedTopic, planTopic } from './target-topic.js'
+import { writeInput } from './write-input.js'
 
 /** A pipe cannot be read twice, so it is held in memory. */
 const MAX_PIPE_MIB = 1024
@@ -51,15 +52,20 @@ const REPEATED_OPTIONS = [
   'bootstrap',
   'command-config',
   'control',
+  'num',
+  'rate',
   'renumber-keys',
   'renumber-values',
   'resume',
   'schema-registry',
+  'speed',
   'value-subject',
   'value-version',
   'value-message',
 ]
-const REPEATED_FLAGS = ['dry-run', 'partition-by-key', 'skip-schemas', 'json']
+const REPEATED_FLAGS = ['dry-run', 'loop', 'partition-by-key', 'skip-schemas', 'json']
+const REVERSED_WARNING =
+  'The first record is the newest, so all others are late and are sent immediately. To keep their gaps, sort the file by time'
 
 /** The arguments and connections of one import. */
 interface ImportContext {
@@ -69,12 +75,12 @@ interface ImportContext {
   readonly options: FileOptions
   /** Undefined with `--skip-schemas`. */
   readonly renumbering: RenumberingChoice | undefined
+  readonly replayOptions: ReplayOptions | undefined
+  readonly spool: RecordSpool
   readonly kafka: KafkaOperations
   readonly store: SchemaStore
   readonly progress: Progress
 }
-
-type PlannedTopic = ImportTopic & { readonly isNew?: boolean }
 
 /** A file whose records are valid for the topic. */
 interface CheckedFile {
@@ -83,6 +89,8 @@ interface CheckedFile {
   readonly written: WriteProgress
   readonly warnings: readonly string[]
   readonly serializer: SchemaSerializer | undefined
+  readonly source: RecordSource
+  readonly replay: Replay | undefined
   /** Reads the file again, with additional options. */
   readonly open: (more: Partial<FileOptions>) => RecordSource
 }
@@ -94,10 +102,23 @@ export async function importFile(call: CommandContext): Promise<CommandOutput> {
     throw new UsageError(`${file}: load YAML with samsa seed`)
   const options = fileOptions(call)
   const renumbering = renumberingChoice(call)
+  const replayOptions = replayOptionsOf(call, options)
   const kafka = await call.kafka()
   const progress = new Progress(systemClock)
   const store = await openSchemaStore(call)
-  const context: ImportContext = { call, topic, file, options, renumbering, kafka, store, progress }
+  const spool = new RecordSpool()
+  const context: ImportContext = {
+    call,
+    topic,
+    file,
+    options,
+    renumbering,
+    replayOptions,
+    spool,
+    kafka,
+    store,
+    progress,
+  }
   try {
     const checked = await checkFile(context)
     if (call.has('dry-run')) return await previewImport(context, checked)
@@ -108,22 +129,28 @@ export async function importFile(call: CommandContext): Promise<CommandOutput> {
     throw error
   } finally {
     await store.formats.close()
+    await spool.close()
   }
 }
 
 /** Reads and validates the whole file, without changing the cluster. */
 async function checkFile(context: ImportContext): Promise<CheckedFile> {
-  const { call, topic, file, options, renumbering, kafka, store, progress } = context
+  const { call, topic, file, options, renumbering, replayOptions, kafka, store, progress } = context
   const content = await contentOf(call, file)
   const onLayout = (layout: string): void =>
     call.printStderr(errorLine(`reading ${file} as ${layout}`))
   const serializer = await serializerOf(call, store)
+  const isPaced = (replayOptions?.rate ?? replayOptions?.speed) !== undefined
   const open = (more: Partial<FileOptions>): RecordSource => {
-    const source = recordFile(content, file, () => topic, { ...options, ...more })
-    const rows = call.has('partition-by-key') ? partitionedByKey(source) : source
+    const read = recordFile(content, file, () => topic, { ...options, ...more })
+    const ordered = isPaced ? mergedByTime(read, context.spool) : read
+    const rows = call.has('partition-by-key') ? partitionedByKey(ordered) : ordered
     return serializer ? serializedSource(rows, serializer) : rows
   }
-  const input = await RecordImport.read(open({ onLayout }), (count) =>
+  const source = open({ onLayout })
+  const editor = new ValueEditor(store.formats, serializer)
+  const replay = replayOptions && new Replay(replayOptions, editor, () => call.clock.now())
+  const input = await RecordImport.read(replay?.checked(source) ?? source, (count) =>
     progress.update(`checked ${count} records`),
   )
   if (renumbering) await input.checkSchemas(async () => store, renumbering)
@@ -133,73 +160,98 @@ async function checkFile(context: ImportContext): Promise<CheckedFile> {
   if (target.isNew && written.total > 0) {
     throw new Error(`topic ${topic} no longer exists: import the whole file, without --resume`)
   }
-  const warnings = [
-    ...input.check(topics, call.clock.now()),
-    ...(await input.validate(topics, {
-      brokers: kafka.brokers,
-      registry: async () => store,
-      serializerAdvice: (part, subject) =>
-        part === 'value' ? valueSubjectAdvice(context, subject) : undefined,
-    })),
-  ]
-  const isAppendTime = target.configs('message.timestamp.type') === 'LogAppendTime'
-  if (isAppendTime && input.summaries.get(topic)?.hasTimestamps) {
-    warnings.push(
-      `Topic ${topic} replaces the timestamps, because its message.timestamp.type is LogAppendTime`,
-    )
-  }
-  return { input, target, written, warnings, serializer, open }
+  const warnings = await checkForTopic(input, topic, target, call.clock.now(), {
+    brokers: kafka.brokers,
+    registry: async () => store,
+    serializerAdvice: (part, subject) =>
+      part === 'value' ? valueSubjectAdvice(context, subject) : undefined,
+  })
+  if (replay?.isReversed) warnings.push(REVERSED_WARNING)
+  return { input, target, written, warnings, serializer, open, source, replay }
 }
 
 async function previewImport(context: ImportContext, checked: CheckedFile): Promise<CommandOutput> {
-  const { call, topic, store, progress } = context
-  const { input, serializer, open } = checked
+  const { call, topic, progress, replayOptions } = context
+  const { input, replay } = checked
   progress.finish(`checked ${input.count} records`)
   const warnings = [...checked.warnings, ...(await subjectWarnings(call, topic, input))]
   printWarnings(context, warnings)
-  const decode = previewDecoder(store.formats, input.schemas.schemas, serializer)
-  const records = await previewOf(open({ isPreview: true }), decode)
+  const records = await firstRecords(context, checked)
   const count = input.count - checked.written.total
   const subjects = call.has('skip-schemas') ? [] : input.subjects
+  const duration =
+    replay?.durationMs && !call.has('resume') ? ` in ${formatDuration(replay.durationMs)}` : ''
+  const repetition = replayOptions?.isLoop ? ', and repeat them' : ''
   return {
     json: { imported: 0, count, records, warnings },
     lines: [
       ...previewTable(records),
       ...subjects.map((each) => `would register any missing schemas of ${cell(each)}`),
-      `would import ${count} to ${cell(topic)}`,
+      `would import ${count} to ${cell(topic)}${duration}${repetition}`,
     ],
   }
 }
 
+function firstRecords(
+  { call, topic, store }: ImportContext,
+  { input, serializer, open, source, replay }: CheckedFile,
+): Promise<PreviewRecord[]> {
+  const decoderFor = (values: KnownSchema | undefined) =>
+    previewDecoder(store.formats, input.schemas.schemas, values)
+  if (replay === undefined) return previewOf(open({ isPreview: true }), decoderFor(serializer))
+  const startMs = call.clock.now()
+  const timing = withoutWaiting((dueMs) => startMs + dueMs)
+  const avro = input.avroSchemaOf(topic)
+  const decode = decoderFor(avro === undefined ? serializer : avroFileSchema(avro))
+  return previewOf(replay.timed(source, timing, input.count), decode)
+}
+
 async function runImport(context: ImportContext, checked: CheckedFile): Promise<CommandOutput> {
   const { call, topic, kafka } = context
-  const { input, target } = checked
+  const { input, target, replay } = checked
   const changes: string[] = []
-  let schemaWarnings: readonly string[]
+  const warnings = [...checked.warnings]
+  const reportWarnings = async (): Promise<void> => {
+    warnings.push(...(await subjectWarnings(call, topic, input, replay !== undefined)))
+    printWarnings(context, warnings)
+  }
   let { written } = checked
   try {
     const subjects = call.has('skip-schemas') ? [] : input.subjects
     if (subjects.length > 0) changes.push(`may have registered schemas of ${listed(subjects)}`)
-    schemaWarnings = await input.registerSchemas(kafka.brokers)
+    warnings.push(...(await input.registerSchemas(kafka.brokers)))
     if (target.isNew) {
-      await createTopic(kafka, topic, target.partitions)
+      const created = await createTopic(kafka, topic, target)
       changes.push(`has created topic ${topic}`)
-      const topicId = kafka.brokers.knownTopicId(topic)
-      written = input.progress(new Map([[topic, { ...target, topicId }]]))
+      written = input.progress(new Map([[topic, created]]))
     }
-    await write(context, { ...checked, written })
+    // A replay can take long, or never end.
+    if (replay !== undefined) await reportWarnings()
+    warnings.push(...(await write(context, { ...checked, written })))
   } catch (error) {
     if (changes.length > 0) call.notify(`the import ${changes.join(', and ')}`)
     throw error
   }
-  const warnings = [
-    ...checked.warnings,
-    ...schemaWarnings,
-    ...(await subjectWarnings(call, topic, input)),
-  ]
-  printWarnings(context, warnings)
+  if (replay === undefined) await reportWarnings()
   const imported = input.written
   return { json: { imported, warnings }, lines: [`imported ${imported} to ${cell(topic)}`] }
+}
+
+function write(
+  { call, topic, progress, replayOptions }: ImportContext,
+  { input, target, written, source, replay }: CheckedFile,
+): Promise<readonly string[]> {
+  const isLoop = replayOptions?.isLoop ?? false
+  return writeInput(call, progress, {
+    input,
+    topic,
+    target,
+    written,
+    verb: 'imported',
+    count: isLoop ? replayOptions!.count : input.count,
+    isResumable: !isLoop,
+    timed: replay && ((timing) => replay.timed(source, timing, input.count, written.total)),
+  })
 }
 
 function printWarnings({ call, file }: ImportContext, warnings: readonly string[]): void {
@@ -220,59 +272,14 @@ async function serializerOf(
   return schemaSerializer(store.schemas, store.formats, schema)
 }
 
-async function createTopic(
-  kafka: KafkaOperations,
-  name: string,
-  partitions: number,
-): Promise<void> {
-  try {
-    await kafka.brokers.withFailover(() => kafka.createTopic({ name, partitions }))
-  } catch (error) {
-    // The request is repeated if its response is lost.
-    const exists = error instanceof KafkaError && error.code === ErrorCode.TOPIC_ALREADY_EXISTS
-    if (!exists || (await kafka.partitionCount(name)) !== partitions) throw error
-  }
-}
-
-async function write(
-  context: ImportContext,
-  { input, target, written }: CheckedFile,
-): Promise<void> {
-  const { call, topic, kafka, progress } = context
-  const status = (): string => `imported ${written.total} of ${input.count} records`
-  await guardedWrite(call, (producer, guard) => {
-    const options: WriteOptions = {
-      brokers: kafka.brokers,
-      topics: new Map([[topic, target]]),
-      progress: written,
-      nowMs: () => call.clock.now(),
-      identify: (...batch) => producer.identify(...batch),
-      guard,
-      onWritten: () => progress.update(status()),
-    }
-    return input.reportingProgress(() => input.write(options), resumeCommand)
-  })
-  progress.finish(status())
-}
-
 async function subjectWarnings(
   call: CommandContext,
   topic: string,
   input: RecordImport,
+  isBeforeWrite = false,
 ): Promise<string[]> {
   const isPlain = input.hasPlainValues && input.schemas.schemas.length === 0
-  return isPlain && !call.has('skip-schemas') ? plainValueWarnings(call, topic) : []
-}
-
-function previewTable(records: readonly PreviewRecord[]): readonly string[] {
-  const textOf = (shown: Shown) =>
-    shown === null || typeof shown === 'string' ? shown : JSON.stringify(shown)
-  const rows = records.map(({ timestampMs, key, value }) => [
-    timestampMs === null ? 'now' : timeText(timestampMs),
-    textOf(key),
-    textOf(value),
-  ])
-  return table(['TIME', 'KEY', 'VALUE'], rows)
+  return isPlain && !call.has('skip-schemas') ? plainValueWarnings(call, topic, isBeforeWrite) : []
 }
 
 /** Returns how to renumber schema ids, or undefined if schemas are skipped. @throws UsageError */
@@ -315,7 +322,8 @@ function repeatedOptions(call: CommandContext): string[] {
       : [],
   )
   const flags = REPEATED_FLAGS.filter((name) => call.has(name)).map((name) => `--${name}`)
-  return [...repeated, ...flags]
+  const shifted = call.values('shift-field').map((field) => shellOption('--shift-field', field))
+  return [...repeated, ...shifted, ...flags]
 }
 
 function valueSubjectAdvice({ call, options }: ImportContext, subject: string): string {
@@ -336,32 +344,4 @@ async function contentOf(call: CommandContext, file: string): Promise<FileConten
     throw new Error(`piped input exceeds the limit of ${MAX_PIPE_MIB} MiB: save it to a file first`)
   }
   return Buffer.concat(chunks)
-}
-
-/**
- * Describes the topic without creating it. A new one has the exported partition count, or else the default
- * or as many as the records need.
- */
-async function planTopic(
-  { brokers }: KafkaOperations,
-  name: string,
-  input: RecordImport,
-): Promise<PlannedTopic> {
-  try {
-    return await describeTarget(brokers, name)
-  } catch (error) {
-    const isNew = error instanceof KafkaError && error.code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
-    if (!isNew) throw error
-  }
-  const summary = input.summaries.get(name)
-  const partitions = summary?.exportedPartitions(name)
-  const planned = await brokers.withFailover(() =>
-    new Admin(() => brokers).validateTopic({ name, partitions, configs: new Map() }),
-  )
-  return {
-    isNew: true,
-    partitions:
-      partitions ?? Math.max(planned.numPartitions, summary?.impliedPartitions(name) ?? 1),
-    configs: (config) => planned.configs?.find((each) => each.name === config)?.value,
-  }
 }

@@ -7,7 +7,11 @@ import { openSchemaStore } from '../../context/schema-store.js'
 const TIMEOUT_MS = 3000
 
 /** Returns a warning about values without a schema, if their topic has a value subject. */
-export async function plainValueWarnings(call: CommandContext, topic: string): Promise<string[]> {
+export async function plainValueWarnings(
+  call: CommandContext,
+  topic: string,
+  isBeforeWrite = false,
+): Promise<string[]> {
   const subject = `${topic}-value`
   const subjects = await new Promise<readonly string[]>((resolve) => {
     const timer = call.clock.after(TIMEOUT_MS, () => resolve([]))
@@ -16,8 +20,9 @@ export async function plainValueWarnings(call: CommandContext, topic: string): P
       .finally(() => timer.cancel())
   })
   if (!subjects.includes(subject)) return []
+  const tense = call.has('dry-run') ? 'would be' : isBeforeWrite ? 'will be' : 'were'
   return [
-    `Topic ${topic} has the subject ${subject}, but values ${call.has('dry-run') ? 'would be' : 'were'} written without a schema, which its deserializers reject. To serialize them, add ${shellOption('--value-subject', subject)}`,
+    `Topic ${topic} has the subject ${subject}, but values ${tense} written without a schema, which its deserializers reject. To serialize them, add ${shellOption('--value-subject', subject)}`,
   ]
 }
 

@@ -15,6 +15,11 @@ const renumberOption = (part: string): OptionSyntax => ({
   help: `Select the ${part}s in which to update a changed schema id: none, decodable or all (default: detect, and stop if ambiguous)`,
 })
 
+const rateOption: OptionSyntax = {
+  value: 'N',
+  help: 'Records per second, such as 0.5 or 1000 (default: unlimited)',
+}
+
 export const transferCommands: readonly CommandForm[] = [
   {
     words: 'export',
@@ -86,6 +91,18 @@ export const transferCommands: readonly CommandForm[] = [
         value: 'UNIT',
         help: 'Unit of numeric timestamps: s, ms, us, ns, or date for 20260115',
       },
+      rate: rateOption,
+      speed: {
+        value: 'FACTOR',
+        help: 'Replay from now, with the gaps between the timestamps divided by this factor',
+      },
+      'shift-field': {
+        value: 'FIELD',
+        help: 'Move the time in this field of the value to the time of the replay',
+        multiple: true,
+      },
+      loop: { help: 'Repeat the file until Ctrl-C or --num' },
+      num: { value: 'N', help: 'Stop after this number of records (default: unlimited)' },
       ...subjectOptions('value'),
       'skip-schemas': { help: 'Do not register the schemas in the file, and keep all schema ids' },
       'schema-registry': {
@@ -95,6 +112,10 @@ export const transferCommands: readonly CommandForm[] = [
       'renumber-keys': renumberOption('key'),
       'renumber-values': renumberOption('value'),
     },
+    examples: [
+      ['samsa import rides rides.csv --rate 5 --loop', 'Send five rows a second'],
+      ['samsa import rides rides.csv --timestamp-field at --speed 60', 'Replay an hour per minute'],
+    ],
     run: async (call) => (await import('./import-file.js')).importFile(call),
   },
 ]

@@ -1,0 +1,39 @@
+import type { RowOptions } from '../../../record-io/read/row-options.js'
+import type { ReplayOptions } from '../../../record-io/replay/replay.js'
+import type { CommandContext } from '../../context/command.js'
+import { UsageError } from '../../parsing/usage.js'
+
+const REPLAY_OPTIONS = ['rate', 'speed', 'shift-field', 'loop', 'num']
+
+/** Returns the options of an import that is paced, repeated or limited. @throws UsageError */
+export function replayOptionsOf(
+  call: CommandContext,
+  { timestampField, timestampUnit }: RowOptions,
+): ReplayOptions | undefined {
+  if (!REPLAY_OPTIONS.some((name) => call.has(name))) return undefined
+  const [rate, speed] = [positiveNumber(call, 'rate'), positiveNumber(call, 'speed')]
+  if (rate && speed) throw new UsageError('--rate cannot be used with --speed')
+  if (call.has('shift-field') && !rate && !speed) {
+    throw new UsageError('--shift-field requires --speed or --rate')
+  }
+  if (call.has('loop') && call.has('resume')) {
+    throw new UsageError('--resume cannot be used with --loop')
+  }
+  return {
+    rate,
+    speed,
+    isLoop: call.has('loop'),
+    count: call.integer('num') ?? Number.POSITIVE_INFINITY,
+    shiftFields: call.values('shift-field'),
+    timestampField,
+    timestampUnit,
+  }
+}
+
+/** @throws UsageError */
+export function positiveNumber(call: CommandContext, name: string): number | undefined {
+  const text = call.value(name)
+  if (text === undefined) return undefined
+  if (/^\d{0,15}(\.\d{1,15})?$/.test(text) && Number(text) > 0) return Number(text)
+  throw new UsageError(`--${name} ${text}: expected a positive number, such as 10 or 0.5`)
+}

@@ -1,0 +1,37 @@
+import fs from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { randomBytes } from '../crypto.js'
+import { OWNER_ONLY } from './host-files.js'
+
+/** A temporary file without a name, so that it also disappears if the process is killed. */
+export class ScratchFile {
+  #size = 0
+
+  private constructor(private readonly file: fs.promises.FileHandle) {}
+
+  /** @throws NodeJS.ErrnoException */
+  static async create(): Promise<ScratchFile> {
+    const path = join(tmpdir(), `samsa-${randomBytes(8).toString('hex')}.tmp`)
+    const file = await fs.promises.open(path, 'ax+', OWNER_ONLY)
+    await fs.promises.unlink(path)
+    return new ScratchFile(file)
+  }
+
+  /** Returns the position of the data. Calls must not overlap. @throws NodeJS.ErrnoException */
+  async append(data: Uint8Array): Promise<number> {
+    await this.file.appendFile(data)
+    this.#size += data.length
+    return this.#size - data.length
+  }
+
+  async read(position: number, length: number): Promise<Buffer> {
+    const { buffer, bytesRead } = await this.file.read(Buffer.alloc(length), 0, length, position)
+    if (bytesRead < length) throw new Error('A temporary file has been truncated')
+    return buffer
+  }
+
+  close(): Promise<void> {
+    return this.file.close()
+  }
+}

@@ -1,0 +1,40 @@
+import fc from 'fast-check'
+import t from 'tap'
+import type { SourceRecord } from '../../../../src/record-io/read/record-source.js'
+import { mergedByTime } from '../../../../src/record-io/replay/merge-partitions.js'
+import { RecordSpool } from '../../../../src/record-io/replay/record-spool.js'
+
+const rowOf = (partition: number | undefined, timestamp: number, id: number): SourceRecord => ({
+  at: String(id),
+  topic: 't',
+  record: { partition, timestamp, key: null, value: Buffer.alloc(3000, id), headers: [] },
+})
+
+async function merged(rows: readonly SourceRecord[], memoryBytes: number): Promise<SourceRecord[]> {
+  const spool = new RecordSpool(memoryBytes)
+  const result: SourceRecord[] = []
+  for await (const chunk of mergedByTime(() => [rows], spool)()) result.push(...chunk)
+  await spool.close()
+  return result
+}
+
+t.test('each record is the oldest among the next ones of all partitions', async (t) => {
+  const inputs = fc.array(fc.tuple(fc.nat(3), fc.nat(50)), { maxLength: 120, size: 'max' })
+  const property = fc.asyncProperty(inputs, fc.constantFrom(0, 50_000), async (pairs, bytes) => {
+    const remaining = pairs.map(([partition, timestamp], id) => rowOf(partition, timestamp, id))
+    for (const { at, record } of await merged([...remaining], bytes)) {
+      const heads = [0, 1, 2, 3].map((n) => remaining.find((each) => each.record.partition === n))
+      const head = heads[record.partition!]!
+      if (head.at !== at || !head.record.value!.equals(record.value!)) return false
+      if (heads.some((each) => each && each.record.timestamp! < record.timestamp!)) return false
+      remaining.splice(remaining.indexOf(head), 1)
+    }
+    return remaining.length === 0
+  })
+  await t.resolves(fc.assert(property, { seed: 1, numRuns: 15 }))
+})
+
+t.test('records without partitions keep their order', async (t) => {
+  const rows = [9, 3, 5].map((timestamp, id) => rowOf(undefined, timestamp, id))
+  t.strictSame(await merged(rows, 0), rows)
+})
