@@ -11,6 +11,7 @@ const CLIENT_COMMANDS = [
   'config',
   'consume',
   'export',
+  'generate',
   'group',
   'import',
   'produce',

@@ -33,7 +33,7 @@ const SUMMARIES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     records: 'Show and search the records of a topic',
     schemas: 'List, register, check and delete schemas',
     'export, import': 'Copy the records of a topic to or from a file',
-    resend: 'Produce records again, such as dead letters',
+    'generate, resend': 'Produce test data, or resend dead letters',
     groups: 'Inspect groups and manage their offsets',
     configs: 'Show and change topic, broker and group configs',
     brokers: 'List, drain and remove brokers',

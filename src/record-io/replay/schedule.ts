@@ -15,9 +15,11 @@ export interface ScheduledRecord {
 export type Schedule = (row: SourceRecord) => ScheduledRecord
 
 /** @param rate in records per second */
+export const dueMsAtRate = (index: number, rate: number): number => (1000 * index) / rate
+
 export function rateSchedule(rate: number): Schedule {
   let count = 0
-  return (row) => ({ row, dueMs: (1000 * count++) / rate })
+  return (row) => ({ row, dueMs: dueMsAtRate(count++, rate) })
 }
 
 /** Returns a record's timestamp. An export has -1 for a record without one. */

@@ -7,10 +7,15 @@ import { RowConverter } from './typed-cells.js'
 
 const CHUNKS_AHEAD = 1
 
-/** Serializes the JSON values of a source with a schema. Tombstones are unchanged. */
+/**
+ * Serializes the JSON values of a source with a schema. Tombstones are unchanged.
+ *
+ * @param readsAhead must be false for a source that waits, or else each chunk would wait for the next
+ */
 export function serializedSource(
   source: RecordSource,
   serializer: SchemaSerializer<Pick<SubjectSchema, 'id' | 'schemaType'>>,
+  { readsAhead = true } = {},
 ): RecordSource {
   return async function* () {
     const fields = await schemaFields(
@@ -44,7 +49,7 @@ export function serializedSource(
         return i === 0 ? { ...each, record, warnings } : { ...each, record }
       })
     }
-    yield* mapAhead(source(), serialize)
+    yield* mapAhead(source(), serialize, readsAhead ? CHUNKS_AHEAD : 0)
   }
 }
 
@@ -52,6 +57,7 @@ export function serializedSource(
 async function* mapAhead<T, R>(
   items: AsyncIterable<T> | Iterable<T>,
   convert: (item: T) => Promise<R>,
+  ahead: number,
 ): AsyncGenerator<R> {
   const pending: Promise<R>[] = []
   try {
@@ -60,7 +66,7 @@ async function* mapAhead<T, R>(
       // A failure is thrown when its turn comes.
       result.catch(() => {})
       pending.push(result)
-      if (pending.length > CHUNKS_AHEAD) yield await pending.shift()!
+      if (pending.length > ahead) yield await pending.shift()!
     }
     for (const result of pending) yield await result
   } finally {

@@ -3,10 +3,12 @@ import { type ClientInvocation, parseCommandLine } from '../../../src/cli/progra
 import { runToExit } from '../../../src/cli/run.js'
 import { OutputError } from '../../../src/cli/terminal/output-error.js'
 import type { Network, NetworkSocket } from '../../../src/env/net/network.js'
+import { compileGenerator } from '../../../src/record-io/generate/generator.js'
 import { ProcessClock } from '../../support/process-clock.js'
 import { BOOTSTRAP, type CommandCluster } from './cluster.js'
 // Loading a module takes real time, during which virtual time would pass.
 import '../../../src/cli/commands/records/export-topic.js'
+import '../../../src/cli/commands/records/generate-records.js'
 import '../../../src/cli/commands/records/group-consumer.js'
 import '../../../src/cli/commands/records/import-file.js'
 import '../../../src/cli/commands/records/record-producer.js'
@@ -17,6 +19,7 @@ export const INTERRUPTED = 130
 const INPUT_CHUNK_BYTES = 16 * 1024
 
 await parseCommandLine(['consume', 'source'])
+await compileGenerator({ template: '"{{person.firstName}}"', randomSeed: 0 })
 
 /** The behaviour of the program or the disk that receives stdout. */
 export interface Sink {

@@ -1,4 +1,4 @@
-// Runs a write with a pace, a loop or a limit, and checks its records, their times and its report.
+// Runs `generate`, or an import with a pace, a loop or a limit, and checks its records, their times and its report.
 
 import { assertInvariant } from '../../support/broken-invariant.js'
 import type { CommandCluster } from './cluster.js'
@@ -100,6 +100,30 @@ function replay(run: DisturbedRun): PacedInput {
   }
 }
 
+function generation(run: DisturbedRun): PacedInput {
+  const { cluster, topic } = run
+  const template = {
+    id: '{{counter({"start":0})}}',
+    at: '{{now("ms")}}',
+    name: '{{person.firstName}}',
+  }
+  const num = cluster.chance(0.6) ? 1 + cluster.random.int(80) : undefined
+  const rate = cluster.pick([undefined, 0.5, 20, num === undefined ? 3 : 20_000])
+  run.allowWarning(/^samsa: generating values from the template/)
+  return {
+    args: [
+      ...['generate', 'target', `--template=${JSON.stringify(template)}`, '--timestamp-field=at'],
+      ...(topic.shape.hasKeys ? ['--key-field=name', `--keys=${1 + cluster.random.int(9)}`] : []),
+      ...(cluster.chance(0.5) ? [`--random-seed=${cluster.random.int(100)}`] : []),
+      ...(rate === undefined ? [] : [`--rate=${rate}`]),
+      ...(num === undefined ? [] : [`--num=${num}`]),
+    ],
+    recordAt: (id) => ({ id, dueMs: rate === undefined ? 0 : (1000 * id) / rate }),
+    count: num ?? (rate === undefined ? 10 : Number.POSITIVE_INFINITY),
+    hasTimeField: true,
+  }
+}
+
 export async function simulatePacedWrite(cluster: CommandCluster): Promise<string[]> {
   const target = new ModelTopic(cluster, 'target', randomShape(cluster))
   cluster.note(`target: ${JSON.stringify(target.shape)}`)
@@ -114,7 +138,7 @@ export async function simulatePacedWrite(cluster: CommandCluster): Promise<strin
   }
   const isDisturbed = run.events.length > 0
   if (isDisturbed) run.allowWarning(/behind --(rate|speed)/)
-  const input = replay(run)
+  const input = cluster.chance(0.35) ? generation(run) : replay(run)
   const isEndless = !Number.isFinite(input.count)
   if (isEndless || cluster.chance(0.2)) interruptLater(run)
   const first = await run.start(input.args, input.stdin)
@@ -174,7 +198,8 @@ function checkSuccess(
     assertInvariant(PACED, isShifted === input.hasTimeField, () => record.value)
   }
   // In a loop without keys, the laps of a record can be in different partitions.
-  if (input.count > (input.lineIds?.length ?? 0) && log.some(({ key }) => key === null)) return
+  const hasLaps = new Set(log.map(idIn)).size < log.length
+  if (hasLaps && log.some(({ key }) => key === null)) return
   const lastIndexes = new Map<number, number>()
   for (const { record, expected } of pairs.toSorted((a, b) => a.record.offset - b.record.offset)) {
     const isOrdered = expected.index > (lastIndexes.get(record.partition) ?? -1)

@@ -26,7 +26,8 @@ export async function plainValueWarnings(
   ]
 }
 
-async function subjectsOf(call: CommandContext): Promise<readonly string[]> {
+/** Lists the subjects. A cluster without a `_schemas` topic has none. */
+export async function subjectsOf(call: CommandContext): Promise<readonly string[]> {
   if (!call.has('schema-registry')) {
     // A Kafka connection would appear in the journal of a test broker, and trigger its faults.
     if (!('brokers' in (await call.operations()))) return call.api.subjects()

@@ -1,11 +1,13 @@
 import type { CommandForm } from '../../context/command.js'
 import type { OptionSyntax } from '../../parsing/parser.js'
+import { TOPIC_ALIASES } from '../common/common-options.js'
 import {
   corruptOption,
   filterOptions,
   fromOption,
   localSchemaOptions,
   recordOptions,
+  registryOption,
   subjectOptions,
   untilOption,
 } from '../common/record-options.js'
@@ -14,6 +16,11 @@ const renumberOption = (part: string): OptionSyntax => ({
   value: 'MODE',
   help: `Select the ${part}s in which to update a changed schema id: none, decodable or all (default: detect, and stop if ambiguous)`,
 })
+
+const timestampUnitOption: OptionSyntax = {
+  value: 'UNIT',
+  help: 'Unit of numeric timestamps: s, ms, us, ns, or date for 20260115',
+}
 
 const rateOption: OptionSyntax = {
   value: 'N',
@@ -87,10 +94,7 @@ export const transferCommands: readonly CommandForm[] = [
       },
       'key-field': { value: 'FIELD', help: 'Take the key from this column or JSON path' },
       'timestamp-field': { value: 'FIELD', help: 'Take the timestamp from this column or path' },
-      'timestamp-unit': {
-        value: 'UNIT',
-        help: 'Unit of numeric timestamps: s, ms, us, ns, or date for 20260115',
-      },
+      'timestamp-unit': timestampUnitOption,
       rate: rateOption,
       speed: {
         value: 'FACTOR',
@@ -117,5 +121,47 @@ export const transferCommands: readonly CommandForm[] = [
       ['samsa import rides rides.csv --timestamp-field at --speed 60', 'Replay an hour per minute'],
     ],
     run: async (call) => (await import('./import-file.js')).importFile(call),
+  },
+  {
+    words: 'generate',
+    args: ['TOPIC'],
+    help: 'Produce random records from a schema or a JSON template (default: from the subject TOPIC-value)',
+    options: {
+      num: { value: 'N', help: 'Number of records (default: 10, or unlimited with --rate)' },
+      rate: rateOption,
+      template: {
+        value: 'FILE',
+        help: 'Use this JSON template, with placeholders such as {{person.fullName}}; it can also be inline JSON, or - for stdin',
+      },
+      schema: {
+        value: 'FILE',
+        help: 'Register this .avsc, .proto or .json schema under the subject, and use it',
+      },
+      ...subjectOptions('value'),
+      'value-subject': { value: 'SUBJECT', help: 'Use this subject (default: TOPIC-value)' },
+      'schema-registry': registryOption,
+      'skip-schemas': { help: "Write a template's JSON, even if the topic has a subject" },
+      'key-field': { value: 'FIELD', help: 'Take the key from this field or JSON path' },
+      keys: { value: 'N', help: 'Limit the key field to this number of distinct values' },
+      'timestamp-field': { value: 'FIELD', help: 'Take the timestamp from this field or path' },
+      'timestamp-unit': timestampUnitOption,
+      'random-seed': {
+        value: 'N',
+        help: 'Generate the same records in every run (default: random)',
+      },
+      'dry-run': { help: 'Check and show the first records, without writing' },
+    },
+    aliases: {
+      ...TOPIC_ALIASES,
+      '--count, --max-messages, --iterations': '--num',
+      '--seed': '--random-seed',
+      '--value-schema': '--schema',
+    },
+    hints: { '--loop': 'with --rate and without --num, this command runs until Ctrl-C' },
+    examples: [
+      ['samsa generate orders --rate 10', 'Use the subject orders-value, until Ctrl-C'],
+      ['samsa generate clicks --template click.json -n 1000', 'Use a template'],
+    ],
+    run: async (call) => (await import('./generate-records.js')).generateRecords(call),
   },
 ]

@@ -1,0 +1,114 @@
+// The schema and the template of `samsa generate`.
+
+import { unlessAbsent } from '../../../record-io/schemas/exported-schemas.js'
+import { SchemaSerializer, schemaSerializer } from '../../../record-io/schemas/schema-serializer.js'
+import { requireNoOtherWriter } from '../../../schema-registry/administration.js'
+import { UNREGISTERED_ID } from '../../../schema-registry/decoding/framing.js'
+import { schemaTypeOfFile } from '../../../schema-registry/file-type.js'
+import type { SubjectSchema } from '../../../schema-registry/model.js'
+import { importsOf } from '../../../schema-registry/schema-imports.js'
+import { samsaCommand } from '../../../util/shell-quote.js'
+import { textOf } from '../../../util/text.js'
+import type { CommandContext } from '../../context/command.js'
+import { readSchemaFile, type SchemaStore } from '../../context/schema-store.js'
+import { UsageError } from '../../parsing/usage.js'
+import { subjectsOf } from './subject-warning.js'
+
+const SCHEMA_OPTIONS = ['schema', 'value-subject', 'value-version', 'value-message']
+const MAX_TEMPLATE_BYTES = 16 * 2 ** 20
+
+type Serializer = SchemaSerializer<Pick<SubjectSchema, 'id' | 'schemaType'>>
+
+export interface ValueSchema {
+  readonly subject: string
+  /** A noun phrase, such as `version 2 of orders-value`. */
+  readonly description: string
+  /** For a file, it writes a placeholder for the schema id. */
+  readonly serializer: Serializer
+  /** Registers a file, and returns the serializer with its id. */
+  readonly register?: () => Promise<Serializer>
+}
+
+/** @throws UsageError */
+export function checkSchemaOptions(call: CommandContext): void {
+  if (call.has('schema') && call.has('value-version')) {
+    throw new UsageError('--value-version cannot be used with --schema')
+  }
+  if (!call.has('skip-schemas')) return
+  const conflict = [...SCHEMA_OPTIONS, 'schema-registry'].find((name) => call.has(name))
+  if (conflict) throw new UsageError(`--skip-schemas cannot be used with --${conflict}`)
+  if (!call.has('template')) throw new UsageError('--skip-schemas requires --template')
+}
+
+/** Returns the text of `--template`, which names a file or stdin, or is JSON itself. */
+export async function readTemplate(call: CommandContext): Promise<string | undefined> {
+  const given = call.value('template')
+  if (given === undefined || /^\s*[{["]/.test(given)) return given
+  if (given !== '-') return readSchemaFile(given)
+  const chunks: Buffer[] = []
+  let bytes = 0
+  for await (const chunk of call.input()) {
+    chunks.push(chunk)
+    bytes += chunk.length
+    if (bytes > MAX_TEMPLATE_BYTES) throw new Error('the template on stdin is too large')
+  }
+  return textOf(Buffer.concat(chunks))
+}
+
+/** Returns the schema of the values. A template needs none, but uses that of the topic if it has one. */
+export async function valueSchemaOf(
+  call: CommandContext,
+  store: SchemaStore,
+): Promise<ValueSchema | undefined> {
+  if (call.has('skip-schemas')) return undefined
+  const subject = call.value('value-subject') ?? `${call.args[0]}-value`
+  const file = call.value('schema')
+  if (file !== undefined) return fileSchema(call, store, file, subject)
+  const isImplied = !SCHEMA_OPTIONS.some((name) => call.has(name))
+  if (isImplied && !(await subjectsOf(call)).includes(subject)) {
+    if (call.has('template')) return undefined
+    throw new Error(
+      `there is no subject ${subject} to generate values from: add --template FILE, --schema FILE or --value-subject SUBJECT, or name another registry with --schema-registry URL`,
+    )
+  }
+  const choice = {
+    subject,
+    version: call.integer('value-version'),
+    message: call.value('value-message'),
+  }
+  const serializer = await schemaSerializer(store.schemas, store.formats, choice)
+  return { subject, description: `version ${serializer.schema.version} of ${subject}`, serializer }
+}
+
+async function fileSchema(
+  call: CommandContext,
+  { schemas, formats }: SchemaStore,
+  file: string,
+  subject: string,
+): Promise<ValueSchema> {
+  const schema = readSchemaFile(file)
+  const schemaType = schemaTypeOfFile(file, schema)
+  if (schemaType === undefined) {
+    throw new UsageError(`--schema ${file}: expected a name that ends with .avsc, .proto or .json`)
+  }
+  const message = call.value('value-message')
+  if (message !== undefined && schemaType !== 'PROTOBUF') {
+    throw new UsageError(`--value-message requires Protobuf, but ${file} is ${schemaType}`)
+  }
+  const source = { schema, references: [] }
+  await formats.print(schemaType, source).catch(async (error: Error) => {
+    error.message = `${file}: ${error.message}`
+    if ((await importsOf(schemaType, schema)).length === 0) throw error
+    error.message += `. If it needs another file, run ${samsaCommand('schemas register', [subject, file])} with --reference NAME=SUBJECT:VERSION, and omit --schema`
+    throw error
+  })
+  const withId = (id: number) => new SchemaSerializer(formats, { id, schemaType }, source, message)
+  const register = async (): Promise<Serializer> => {
+    const content = { schemaType, schema }
+    const known = await unlessAbsent(schemas.lookUp(subject, content, {}))
+    if (known !== undefined) return withId(known.id)
+    if (!call.has('schema-registry')) await requireNoOtherWriter((await call.kafka()).brokers)
+    return withId((await schemas.register(subject, content)).id)
+  }
+  return { subject, description: file, serializer: withId(UNREGISTERED_ID), register }
+}
