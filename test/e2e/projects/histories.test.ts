@@ -130,6 +130,8 @@ const EXAMPLES: Readonly<Record<string, readonly Step[]>> = {
     step('produce', { branch: 'fileless' }),
   ],
   'another release': [step('upgrade')],
+  'a fresh start of another release': [step('upgrade', { project: 1 }), step('fresh')],
+  'a kill after a purge': [step('produce'), step('purge'), step('killBroker')],
 }
 
 for (const [name, history] of Object.entries(EXAMPLES)) {

@@ -32,6 +32,10 @@ export interface Project {
   hasData: boolean
   /** The values that clients have written to `orders`, which has no retention. */
   written: string[]
+  /** The values that were purged since the last clean shutdown. */
+  purged: string[]
+  /** Whether the broker was killed, and its records have not been checked since. */
+  isKilled: boolean
   /** The month-old values in `archive`, which has the default retention. */
   archived: string[]
   /** Whether the data has been used without retention, and no deletion has been confirmed since. */
@@ -64,6 +68,8 @@ export class World {
       running: undefined,
       hasData: false,
       written: [],
+      purged: [],
+      isKilled: false,
       archived: [],
       isKept: false,
       isAged: false,
@@ -156,6 +162,7 @@ export class World {
 
   async killBroker(project: Project): Promise<void> {
     await this.machine.killBrokers(project.name)
+    project.isKilled ||= project.running !== undefined
     project.running = undefined
   }
 
@@ -247,6 +254,7 @@ export class World {
     const { exitCode, stderr } = await this.machine.run(directory, 'topics purge orders')
     assert.equal(exitCode, project.running ? 0 : 1, stderr)
     if (!project.running) return
+    project.purged.push(...project.written)
     Object.assign(project, { written: [], isDisturbed: true })
     const names = [`localhost:${portOf(project)}`, this.machine.path(project.name)]
     assert.ok(
@@ -262,7 +270,12 @@ export class World {
       const count = this.machine.brokerProcesses(name).length
       assert.equal(count, running ? 1 : 0, `${name} has ${count} running brokers`)
       if (!running) continue
-      assert.deepEqual((await valuesOf(portOf(project), 'orders')).filter(isFromClient), written)
+      const values = (await valuesOf(portOf(project), 'orders')).filter(isFromClient)
+      // As on Apache Kafka, a kill before the next checkpoint restores purged records.
+      if (project.isKilled && values.length > written.length)
+        written.unshift(...project.purged.splice(written.length - values.length))
+      project.isKilled = false
+      assert.deepEqual(values, written)
       if (archived.length > 0)
         assert.deepEqual(await valuesOf(portOf(project), 'archive'), archived)
     }
@@ -296,6 +309,7 @@ export class World {
   #started(project: Project, flags: string): void {
     project.running = { ...structuredClone(project.files), main: this.machine.main }
     project.hasData = true
+    if (!project.isKilled || flags === ' --fresh') project.purged = []
     const isKeeping = project.files.branch === 'keeping'
     if (flags === ' --fresh') {
       const empty = { written: [], archived: [], isAged: false, isDisturbed: false }

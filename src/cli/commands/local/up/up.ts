@@ -58,7 +58,9 @@ export async function up(call: CommandContext, project: LocalProject): Promise<C
     })
     if (running !== undefined) {
       await running.stop()
-      report(describeStop(running.state, isFresh ? [] : reasons, start.data))
+      // A fresh start does not depend on the edits, but the user must learn of another release.
+      const stated = isFresh ? describeRelease(running.state) : reasons
+      report(describeStop(running.state, stated, start.data))
     }
     return startOrRestore(start, request)
   })
@@ -131,15 +133,19 @@ function describeEditedFiles(state: BrokerState): readonly string[] {
 /** Describes the other ways in which a running broker differs from a new one. */
 function describeOtherChanges(state: BrokerState, environment: Environment): readonly string[] {
   const { options, hasFlags, isRestored } = state.project!
-  const release = otherReleaseOf(state)
   const profile =
     profileIn(environment) ?? (hasFlags ? state.profile : (options?.profile ?? 'kafka'))
   const hasOtherProfile = state.profile !== undefined && state.profile !== profile
   return [
-    ...(release === undefined ? [] : [`it is ${release}`]),
+    ...describeRelease(state),
     ...(hasOtherProfile ? [`it has the profile ${state.profile} instead of ${profile}`] : []),
     ...(isRestored ? ['it was restored after a failed start'] : []),
   ]
+}
+
+function describeRelease(state: BrokerState): readonly string[] {
+  const release = otherReleaseOf(state)
+  return release === undefined ? [] : [`it is ${release}`]
 }
 
 function describeStop(state: BrokerState, reasons: readonly string[], newData: string): string {
