@@ -67,7 +67,7 @@ async function setUp(t: Test) {
     }
     return { write, commit, producerEpoch }
   }
-  return { broker: fixture.broker, logged, produce, begin }
+  return { broker: fixture.broker, logged, client, produce, begin }
 }
 
 type Client = Awaited<ReturnType<typeof setUp>>
@@ -172,7 +172,7 @@ for (const [kind, reason, cause, make] of MISTAKES) {
     await until(() => logged.some((line) => reason.test(line)), 'the log line')
     const diagnosis = await diagnoseLater(broker, 6000)
     assertMatch(t, diagnosis.problems, [{ cause, findings: [{ text: reason }] }])
-    t.notMatch(JSON.stringify([diagnosis, logged]), /private|acls create/)
+    t.notMatch(JSON.stringify([diagnosis, logged]), /private|acls create|not-authorized/)
   })
 }
 
@@ -212,6 +212,19 @@ t.test(
     t.match(problems.at(-1)!.findings[0]!.text, /INVALID_RECORD; a record .* has no key/)
   },
 )
+
+t.test('each topic of a request has its own reason', async (t) => {
+  const { broker, client } = await setUp(t)
+  const topicData = Object.entries({
+    orders: edited((bytes) => setBaseOffset(bytes, 0, 5)),
+    users: batch(),
+  }).map(([name, records]) => ({ name, partitionData: [{ index: 0, records }] }))
+  await client.send('Produce', 12, { acks: -1, timeoutMs: 10_000, topicData })
+  assertMatch(t, (await diagnoseLater(broker, 6000)).problems, [
+    { name: 'orders', cause: /^The batch violates/ },
+    { name: 'users', cause: /^A compacted topic/ },
+  ])
+})
 
 t.test('an accepted write has no reason', async (t) => {
   const { broker, produce } = await setUp(t)

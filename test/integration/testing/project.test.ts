@@ -130,6 +130,14 @@ t.test('a mistake in a schema names its file', async (t) => {
   )
 })
 
+t.test('a schema that the registry rejects has its line', async (t) => {
+  const text = `seed:\n  schemas:\n    a:\n      versions:\n        - schema: '"int"'\n        - schema: '"string"'`
+  await t.rejects(
+    startBroker({ project: projectWith(t, text) }),
+    /seed\.schemas\.a\.versions\[1\]: .*incompatible.*\(line 6\)$/,
+  )
+})
+
 t.test('a data file with the name of a seed section gets no line of that section', async (t) => {
   const topic = '{ file: groups.csv, configs: { cleanup.policy: compact } }'
   const text = `seed:\n  topics: { a: ${topic} }\n  groups: {}`
