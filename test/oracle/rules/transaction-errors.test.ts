@@ -18,7 +18,7 @@ const NOT_PROVOKED = [
   'Produce CLUSTER_AUTHORIZATION_FAILED',
   // The coordinator does not know about failed writes.
   'EndTxn TRANSACTION_ABORTABLE',
-  // No script has two pending JoinGroup requests of one member.
+  // samsa returns it to a superseded request, which Apache Kafka leaves unanswered (docs/deviations.md).
   'JoinGroup REBALANCE_IN_PROGRESS',
   // This needs a damaged log file.
   'Fetch CORRUPT_MESSAGE',
