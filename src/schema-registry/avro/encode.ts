@@ -1,3 +1,4 @@
+import { listed } from '../../util/format.js'
 import {
   isArray,
   isObject,
@@ -20,6 +21,7 @@ const MIN_STEPS = 1_000_000
 const STEPS_PER_VALUE = 20
 const MAX_DEPTH = 500
 const MAX_SHOWN = 100
+const MAX_SYMBOLS = 50
 
 /**
  * Encodes a value in the form that `decodeValue` returns. Logical types also accept their readable
@@ -102,7 +104,8 @@ class Encoder {
       if (value === undefined) return `the required ${typeName(schema)} field ${path} is missing`
       const shown = printJson(value).slice(0, MAX_SHOWN)
       const type = problem === undefined ? typeName(schema) : logicalTypeOf(schema)
-      const cause = problem === undefined ? '' : `: ${problem}`
+      const reason = problem ?? symbolsOf(schema)
+      const cause = reason === undefined ? '' : `: ${reason}`
       return `${shown} does not match the type ${type} (at ${path || '/'})${cause}`
     }
     return false
@@ -238,6 +241,13 @@ class Encoder {
     const number = value instanceof JsonNumber ? nearestFloat(value, type) : word
     return number !== undefined && this.output.float(number, type)
   }
+}
+
+/** Lists the symbols of an enum, also of those in a union. */
+function symbolsOf(schema: Schema): string | undefined {
+  const branches = schema.type === 'union' ? schema.branches : [schema]
+  const symbols = branches.flatMap((branch) => (branch.type === 'enum' ? branch.symbols : []))
+  return symbols.length === 0 ? undefined : `the enum's symbols are ${listed(symbols, MAX_SYMBOLS)}`
 }
 
 function defaultValue(value: SchemaJson): Json {

@@ -1,4 +1,5 @@
 import {
+  type DescEnum,
   type DescExtension,
   type DescField,
   type DescMessage,
@@ -14,11 +15,14 @@ import {
 import { type ReflectMessage, reflect } from '@bufbuild/protobuf/reflect'
 import { BinaryReader, base64Decode } from '@bufbuild/protobuf/wire'
 import { type Any, hasCustomJsonRepresentation, isWrapperDesc } from '@bufbuild/protobuf/wkt'
+import { excerpt, listed } from '../../util/format.js'
 import { parseDateTime } from '../../util/iso-8601.js'
 import { isArray, isObject, type Json, JsonNumber, type JsonObject } from '../../util/json.js'
 import { exactInteger, nearestFloat } from '../decoding/numbers.js'
 import { ANY, packedType, UNKNOWN_FIELDS } from './json-mapping.js'
 
+const MAX_SHOWN = 100
+const MAX_SYMBOLS = 50
 const DURATION = /^-?\d+(\.\d{1,9})?s$/
 const PACKED_FORM = '{"type_url":"…","value":"BASE64"}'
 const { INT64, UINT64, SINT64, FIXED64, SFIXED64, FLOAT, DOUBLE } = ScalarType
@@ -55,6 +59,7 @@ export class MessageEncoder {
     }
     return mapValues(without(value, UNKNOWN_FIELDS), (key, item) => {
       const [field, at] = [this.#field(desc, key, path), `${path}/${key}`]
+      if (field?.enum) checkEnum(field.enum, item, at)
       if (field?.fieldKind !== 'map' || !isObject(item))
         return this.#protoJson(item, typeOf(field), at)
       return mapValues(item, (name, each) => this.#protoJson(each, typeOf(field), `${at}/${name}`))
@@ -137,6 +142,21 @@ function mapKey(text: string, type: ScalarType): string | number {
   return LONGS.includes(type)
     ? text.replace(/^-?0+$/, '0').replace(/^(-?)0+(?=\d)/, '$1')
     : Number(text)
+}
+
+/** Checks the names in the value of a single, repeated or map field. `fromJson` would not list the symbols. */
+function checkEnum(desc: DescEnum, value: Json, path: string): void {
+  for (const item of isArray(value) || isObject(value) ? value.values() : [value]) {
+    if (typeof item !== 'string' || desc.values.some(({ name }) => name === item)) continue
+    const symbols = listed(
+      desc.values.map(({ name }) => name),
+      MAX_SYMBOLS,
+    )
+    const shown = excerpt(JSON.stringify(item), MAX_SHOWN)
+    throw new Error(
+      `${shown} does not match the type ${desc.typeName} (at ${path}): the enum's symbols are ${symbols}`,
+    )
+  }
 }
 
 /** Rejects text that `fromJson` would read as another time, such as 30 February. */

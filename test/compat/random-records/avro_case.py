@@ -104,6 +104,14 @@ class AvroCase:
         # A mutation can pad a number. Otherwise, equal bytes prove that every union kept its branch.
         assert is_mutated or produced == original, "the bytes differ"
 
+    def verify_generated(self, text, data):
+        value = read(self.underlying, data)
+        # samsa shows a large integer as a string, and generates it as a number.
+        shown = json.loads(text, parse_float=decimal.Decimal, parse_int=lambda n: n if abs(int(n)) >= 2**53 else int(n))
+        assert matches(self.root, value, shown), f"fastavro reads {value!r}"
+        # Unlike random records, these must also be valid dates, times, UUIDs and decimals.
+        read(fastavro.parse_schema(self.root), data)
+
 
 def matches(schema, value, shown):
     """Tests whether samsa's JSON stands for the value that fastavro read."""

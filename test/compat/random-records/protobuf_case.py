@@ -163,3 +163,11 @@ class ProtobufCase:
             shown = shown.replace("3.4028235e+38", "3.4028234663852886e+38")
             parsed = json_format.Parse(shown, self.new(), descriptor_pool=self.pool)
             assert self.meaning(parsed) == expected, "the shown JSON is another message"
+
+    def verify_generated(self, text, data):
+        message = self.new().FromString(data)
+        assert message.IsInitialized(), "a required field is missing"
+        parsed = json_format.Parse(text, self.new(), descriptor_pool=self.pool)
+        assert self.meaning(parsed) == self.meaning(message), "the generated JSON is another message"
+        # Printing checks the ranges of the well-known types.
+        json_format.MessageToJson(message, descriptor_pool=self.pool)

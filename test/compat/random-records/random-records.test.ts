@@ -1,35 +1,16 @@
 // Random schemas and binary records pass through show, produce, export and import. fastavro and Google's
 // protobuf write the records and verify the results. RANDOM_RECORDS_SEEDS=1-500 selects the seeds.
-import { execFile } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { promisify } from 'node:util'
 import t, { type Test } from 'tap'
 import { runCommand } from '../../../src/cli/run.js'
 import { type RunningBroker, startBroker } from '../../../src/index.js'
 import { framed } from '../../../src/schema-registry/decoding/framing.js'
 import { type JsonObject, parseJson, printJson } from '../../../src/util/json.js'
-import { ciOrSoak } from '../../support/soak.js'
 import { temporaryDirectory } from '../../support/teardown.js'
+import { type Case, reference, SEEDS } from './reference.js'
 
-/** Payloads are in hex. A mutated one has one random byte, and may be invalid. */
-interface Case {
-  readonly seed: number
-  readonly schema: string
-  readonly valid: readonly string[]
-  readonly mutated: readonly string[]
-}
-
-const [first, last = first] = (process.env.RANDOM_RECORDS_SEEDS ?? ciOrSoak('1-15', '1-40')).split(
-  '-',
-)
-const PYTHON = process.env.SAMSA_TEST_SERIALIZERS ?? 'python3'
 const directory = temporaryDirectory(t)
-
-async function reference<T>(...args: string[]): Promise<T[]> {
-  const command = ['-B', 'test/compat/random-records/reference.py', ...args]
-  return JSON.parse((await promisify(execFile)(PYTHON, command, { maxBuffer: 2 ** 28 })).stdout)
-}
 
 const samsa = ({ bootstrapServers }: RunningBroker, name: string, ...args: string[]) =>
   runCommand(name, [...args, '--json', '--bootstrap', bootstrapServers], {})
@@ -129,7 +110,7 @@ const startWithSchemas = (
 
 for (const schemaType of ['AVRO', 'PROTOBUF'] as const) {
   t.test(`random ${schemaType} records keep their meaning`, async (t) => {
-    const cases = await reference<Case>('generate', schemaType, first!, last!)
+    const cases = await reference<Case>('generate', schemaType, ...SEEDS)
     await using broker = await startWithSchemas(cases.map(({ schema }) => ({ schemaType, schema })))
     const results = await showAndProduce(t, broker, cases)
     const file = join(directory, 'results.json')

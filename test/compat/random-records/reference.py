@@ -2,6 +2,7 @@
 
 Usage: reference.py generate FORMAT FIRST_SEED LAST_SEED
        reference.py verify FORMAT RESULTS_FILE
+       reference.py decode FORMAT GENERATED_FILE
 """
 import json
 import random
@@ -44,6 +45,18 @@ def verify(case_type, path):
                 yield {"seed": result["seed"], "error": repr(error), **record}
 
 
+def decode(case_type, path):
+    with open(path, encoding="utf-8") as file:
+        results = json.load(file)
+    for result in results:
+        case = case_type(random.Random(result["seed"]))
+        for record in result["records"]:
+            try:
+                case.verify_generated(record["json"], bytes.fromhex(record["hex"]).removeprefix(case.prefix))
+            except Exception as error:
+                yield {"seed": result["seed"], "error": repr(error), **record}
+
+
 command, schema_type, *arguments = sys.argv[1:]
-run = {"generate": generate, "verify": verify}[command]
+run = {"generate": generate, "verify": verify, "decode": decode}[command]
 print(json.dumps(list(run({"AVRO": AvroCase, "PROTOBUF": ProtobufCase}[schema_type], *arguments))))

@@ -26,11 +26,11 @@ export function objectShape(all: readonly Schema[], convert: Convert): Shape {
   )
   const object: Shape = { kind: 'object', name: textsOf(all, 'title')[0], fields, isOpen }
   const isMap = fields.length === 0 && all.some(describesOtherProperties)
-  const missing = count.min - fields.length
+  const missing = count.min - fields.filter(({ presence }) => presence === 'required').length
   if (!isMap && missing <= 0) return object
   const others = otherProperties(all, convert, {
     min: Math.max(0, missing),
-    max: count.max - fields.length,
+    max: Math.max(missing, count.max - fields.length),
   })
   if (isMap) return others
   const merge = (parts: readonly Json[]): Json =>
@@ -54,19 +54,28 @@ function fieldsOf(all: readonly Schema[], convert: Convert, count: LengthRange):
   }
   const declared = all.flatMap((schema) => [...schema.table('properties').keys()])
   const names = [...new Set([...declared, ...required])]
-  // Random omissions would rarely meet a narrow limit on the count.
+  const shapes = new Map(
+    names.map((name) => [name, convert(all.flatMap((schema) => propertySchemas(schema, name)))]),
+  )
+  // Random omissions would rarely meet narrow limits on the count. A recursive field is the last choice.
+  const isRecursive = (name: string): number => Number(shapes.get(name)!.kind === 'reference')
   const optional = names
-    .filter((name) => !required.has(name))
+    .filter((name) => !required.has(name) && shapes.get(name)!.kind !== 'impossible')
+    .sort((a, b) => isRecursive(a) - isRecursive(b))
     .slice(0, Math.max(0, count.max - required.size))
-  const presence = count.min > required.size ? 'usual' : 'optional'
   const kept = new Set([...required, ...optional])
+  for (const name of optional) {
+    if (required.size < count.min && !isRecursive(name)) required.add(name)
+  }
   return names
     .filter((name) => kept.has(name))
-    .map((name) => ({
-      name,
-      shape: convert(all.flatMap((schema) => propertySchemas(schema, name))),
-      presence: required.has(name) ? 'required' : presence,
-    }))
+    .map((name) => {
+      return {
+        name,
+        shape: shapes.get(name)!,
+        presence: required.has(name) ? 'required' : 'optional',
+      }
+    })
 }
 
 function propertySchemas(schema: Schema, name: string): Schema[] {

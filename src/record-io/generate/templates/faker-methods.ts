@@ -15,6 +15,9 @@ const MAX_CALLS = 10_000
 const TWO_ARGUMENTS = ['lorem.sentences', 'lorem.paragraphs', 'string.fromCharacters']
 /** The methods whose numbers are values. In the others, they are counts or lengths. */
 const NUMERIC_METHOD = /^(number\.|date\.|image\.|commerce\.price|finance\.amount)/
+const TEXT_METHOD = /^(helpers\.|string\.fromCharacters|location\.zipCode)/
+/** The arguments and options in which Faker converts text to a number. */
+const NUMERIC_OPTION = /^$|length|count|^min|^max|^dec|digits/i
 const COUNT_OPTIONS = ['count', 'dec', 'fractionDigits']
 
 /** @throws CallError */
@@ -31,7 +34,10 @@ export function fakerShape(call: Call): Shape {
     )
   }
   const args = JSON.parse(printJson(call.args)) as unknown[]
-  for (const argument of args) checkArgument(argument, !NUMERIC_METHOD.test(name))
+  for (const [i, argument] of args.entries()) {
+    const isText = i === 0 && TEXT_METHOD.test(name)
+    checkArgument(argument, isText ? 'text' : '', !NUMERIC_METHOD.test(name))
+  }
   const invoke = (sequence: Sequence, values: readonly unknown[]): Json => {
     if (name === 'string.uuid' && values.length === 0) return uuid(sequence)
     try {
@@ -72,9 +78,15 @@ function unknownMethod(module: string, method: string): string {
   return `unknown method. Use counter, now, or a method of ${[...FAKER_METHODS.keys()].join(', ')}`
 }
 
-/** @param isCount whether numbers are counts or lengths @throws CallError */
-function checkArgument(value: unknown, isCount: boolean): void {
-  if (typeof value === 'number' && isCount && Math.abs(value) > MAX_COUNT) {
+/**
+ * @param option the name of the value; empty for a whole argument
+ * @param isCount whether numbers are counts or lengths
+ * @throws CallError
+ */
+function checkArgument(value: unknown, option: string, isCount: boolean): void {
+  const isNumeric =
+    typeof value === 'number' || (typeof value === 'string' && NUMERIC_OPTION.test(option))
+  if (isNumeric && isCount && Math.abs(Number(value)) > MAX_COUNT) {
     throw new CallError(`${value} exceeds the limit of ${MAX_COUNT} for a count or length`)
   }
   if (typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER) {
@@ -87,7 +99,11 @@ function checkArgument(value: unknown, isCount: boolean): void {
   if (typeof value !== 'object' || value === null) return
   for (const [name, item] of Object.entries(value)) {
     if (name === 'autoFormat') throw new CallError("autoFormat depends on the machine's locale")
-    checkArgument(item, isCount || COUNT_OPTIONS.includes(name))
+    checkArgument(
+      item,
+      Array.isArray(value) ? option : name,
+      isCount || COUNT_OPTIONS.includes(name),
+    )
   }
 }
 

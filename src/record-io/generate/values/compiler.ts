@@ -35,7 +35,6 @@ export const TRIAL_TIME_MS = Date.UTC(2026, 0, 1)
 /** A constraint that no attempt has met. */
 class UnmetConstraint extends TypeError {
   constructor(
-    readonly shape: Shape,
     readonly reason: string,
     path: string,
   ) {
@@ -59,14 +58,16 @@ export interface Naming {
 export function compileShape(root: Shape, keyPath?: string): ValueGenerator {
   const failures = new Map<Shape, string>()
   const fallbacks = new Map<Shape, Json>()
+  const sequence = new Sequence(0)
   for (;;) {
     const sizes = new SmallestSizes(root, failures)
     sizes.requireValue(keyPath ?? '')
     const compiler = new ShapeCompiler(sizes, fallbacks)
-    const failed = compiler.tryConstraints()
-    for (const { shape, reason } of failed) failures.set(shape, reason)
-    if (failed.length > 0) continue
-    return compiler.compile(root, keyPath === undefined ? UNNAMED : keyNaming(keyPath))
+    const failed = compiler.tryConstraints(sequence)
+    if (failed === undefined) {
+      return compiler.compile(root, keyPath === undefined ? UNNAMED : keyNaming(keyPath))
+    }
+    failures.set(failed.shape, failed.reason)
   }
 }
 
@@ -86,24 +87,31 @@ class ShapeCompiler {
     private readonly fallbacks: Map<Shape, Json>,
   ) {}
 
-  /** Stores a fallback for each checked shape. @returns the constraints that were not met */
-  tryConstraints(): UnmetConstraint[] {
-    const failed: UnmetConstraint[] = []
-    const sequence = new Sequence(0)
+  /** Stores a fallback for each checked shape, innermost first. @returns the first one without a value */
+  tryConstraints(sequence: Sequence): { shape: Shape; reason: string } | undefined {
     for (const shape of this.sizes.paths.keys()) {
       if (shape.kind !== 'checked' || this.fallbacks.has(shape)) continue
       if (!this.sizes.isPossible(shape)) continue
-      // A user's counter has its first value.
-      sequence.index = -1
-      sequence.startRecord(TRIAL_TIME_MS)
-      try {
-        this.fallbacks.set(shape, this.compile(shape, UNNAMED)(sequence))
-      } catch (error) {
-        if (!(error instanceof UnmetConstraint)) throw error
-        failed.push(error)
-      }
+      // A small value does not depend on the optional parts, which may not have been tried yet.
+      const reason = this.#try(shape, sequence, true) && this.#try(shape, sequence, false)
+      if (reason !== undefined) return { shape, reason }
     }
-    return failed
+    return undefined
+  }
+
+  /** @returns the unmet constraint */
+  #try(shape: CheckedShape, sequence: Sequence, isSmall: boolean): string | undefined {
+    // A user's counter has its first value.
+    sequence.index = -1
+    sequence.startRecord(TRIAL_TIME_MS)
+    if (isSmall) sequence.depth = Number.POSITIVE_INFINITY
+    try {
+      this.fallbacks.set(shape, this.compile(shape, UNNAMED)(sequence))
+      return undefined
+    } catch (error) {
+      if (!(error instanceof UnmetConstraint)) throw error
+      return error.reason
+    }
   }
 
   compile(shape: Shape, naming: Naming): ValueGenerator {
@@ -198,7 +206,7 @@ class ShapeCompiler {
       for (let count = itemCount(sequence, length, shape.coversLength); count > 0; count--) {
         if (values.length >= length.min && sequence.isFull) break
         const generate = items[Math.min(values.length, items.length - 1)]!
-        sequence.size += VALUE_SIZE
+        sequence.addItem()
         const value = seen ? distinctValue(generate, sequence, seen) : generate(sequence)
         if (value === undefined) break
         values.push(value)
@@ -219,7 +227,7 @@ class ShapeCompiler {
         if (map.size >= length.min && sequence.isFull) break
         const name = distinctValue(key, sequence, seen)
         if (name === undefined) break
-        sequence.size += VALUE_SIZE
+        sequence.addItem()
         map.set(plainText(name), value(sequence))
       }
       sequence.depth--
@@ -243,10 +251,11 @@ class ShapeCompiler {
     const smallest = compile(
       branches.reduce((a, b) => (sizes.of(b.shape) < sizes.of(a.shape) ? b : a)),
     )
-    // Only a choice of containers can be recursive or large.
-    const isScalar = values.every((branch) => isLeaf(branch.shape) && sizes.of(branch.shape) < 1000)
+    const canGrow = (branch: Branch): boolean => !isSmallScalar(branch.shape, sizes)
+    // A uniform choice lists its values, so it is not recursive.
+    const isLimited = !shape.isUniform && values.some(canGrow)
     return (sequence) => {
-      if (!isScalar && sequence.isFull) return smallest(sequence)
+      if (isLimited && sequence.isFull) return smallest(sequence)
       if (isNullable && sequence.omits()) return null
       const generators = sequence.isRetry || preferred.length === 0 ? all : preferred
       return (generators.length > 1 ? sequence.pick(generators) : generators[0]!)(sequence)
@@ -256,27 +265,42 @@ class ShapeCompiler {
   #checked(shape: CheckedShape, naming: Naming): ValueGenerator {
     const generate = this.compile(shape.shape, naming)
     return (sequence) => {
-      const { isRetry, size, calls } = sequence
-      let reason: string | undefined
+      const { isRetry, size, calls, depth } = sequence
+      let unmet: string | UnmetConstraint | undefined
       for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
-        const value = generate(sequence)
+        const value = valueOrError(generate, sequence)
         sequence.isRetry = isRetry
-        reason = shape.check(value)
-        if (reason === undefined) return value
+        if (value instanceof UnmetConstraint) unmet = value
+        else {
+          unmet = shape.check(value)
+          if (unmet === undefined) return value
+        }
+        Object.assign(sequence, { size, calls, depth })
         if (++sequence.rejections > MAX_REJECTIONS) break
-        sequence.size = size
-        sequence.calls = calls
         sequence.isRetry = isRetry || attempt % 4 !== 1
       }
       sequence.isRetry = isRetry
       const fallback = shape.isCustomized ? undefined : this.fallbacks.get(shape)
       if (fallback !== undefined) return fallback
-      throw new UnmetConstraint(shape, reason!, this.sizes.paths.get(shape)!)
+      throw typeof unmet === 'string'
+        ? new UnmetConstraint(unmet, this.sizes.paths.get(shape)!)
+        : unmet
     }
   }
 }
 
-const isLeaf = ({ kind }: Shape): boolean => ['constant', 'number', 'string', 'time'].includes(kind)
+function valueOrError(generate: ValueGenerator, sequence: Sequence): Json | UnmetConstraint {
+  try {
+    return generate(sequence)
+  } catch (error) {
+    if (error instanceof UnmetConstraint) return error
+    throw error
+  }
+}
+
+function isSmallScalar(shape: Shape, sizes: SmallestSizes): boolean {
+  return ['constant', 'number', 'string', 'time'].includes(shape.kind) && sizes.of(shape) < 1000
+}
 
 function itemCount(sequence: Sequence, { min, max }: LengthRange, isCovered = false): number {
   const fewest = isCovered || sequence.isRetry ? min : Math.min(max, Math.max(min, 1))

@@ -62,6 +62,15 @@ export class Sequence {
     return this.depth > FULL_DEPTH || this.size > FULL_SIZE
   }
 
+  /** Counts an item of an array or map, because nested ones multiply the size. @throws TypeError */
+  addItem(): void {
+    this.size += VALUE_SIZE
+    if (this.size <= 2 * MAX_RECORD_SIZE) return
+    throw new TypeError(
+      `record ${this.index + 1} exceeds the limit of 1 MiB for a generated record`,
+    )
+  }
+
   /** Decides whether an optional field is null or absent. */
   omits(): boolean {
     return this.fraction() < (this.isRetry ? 0.5 : this.omittedShare)
