@@ -12,6 +12,7 @@ import type { SchemaRegistry } from '../../schema-registry/registry.js'
 import { RegistryError } from '../../schema-registry/registry-error.js'
 import type { ConsoleContext } from '../context.js'
 import { comparison, formatSchema, type SchemaComparison } from './comparison.js'
+import { schemaExample } from './example.js'
 import { subjectDetail, subjectsOverview } from './overview.js'
 
 /** A schema version, optionally compared with another version. */
@@ -61,6 +62,16 @@ const viewRoutes = (): readonly Route<ConsoleContext>[] => [
         const shown = { ...schema, text: formatSchema(schema) }
         if (since === undefined) return shown
         return { ...shown, comparison: await comparison(registry, await version(since), schema) }
+      }),
+  }),
+  route({
+    method: 'GET',
+    path: '/schemas/{subject}/{version}/example',
+    handle: ({ context, params }) =>
+      withRegistry(context, async (registry) => {
+        const schema = await registry.version(params.subject!, params.version!)
+        const source = await registry.source(schema)
+        return schemaExample({ type: schema.schemaType, source }, context.nowMs())
       }),
   }),
 ]

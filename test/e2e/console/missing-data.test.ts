@@ -124,6 +124,44 @@ t.test('reports a missing group coordinator instead of an empty list', async (t)
   await screenshot(page, 'no-coordinator')
 })
 
+const waitForExample = (page: Awaited<ReturnType<typeof openPage>>) =>
+  page.waitForFunction(`[...document.querySelectorAll('dialog textarea')].at(-1)?.value`)
+
+t.test(
+  'the produce form starts with a valid example, and lists the symbols of an enum',
+  async (t) => {
+    const method = { type: 'enum', name: 'Method', symbols: ['CARD', 'BANK'] }
+    const fields = [
+      { name: 'method', type: method },
+      { name: 'email', type: ['null', 'string'] },
+    ]
+    const schemas = {
+      'payments-value': { versions: [{ schema: { type: 'record', name: 'Payment', fields } }] },
+    }
+    const broker = await startBroker({
+      controlPort: 0,
+      seed: { schemas, topics: { payments: {} } },
+    })
+    t.teardown(() => broker.close())
+    const page = await openPage(t, broker.controlUrl!, 'topics/payments')
+    await page.getByRole('button', { name: 'Produce' }).first().click()
+    await waitForExample(page)
+    const dialog = page.getByRole('dialog')
+    const [field, send] = [
+      dialog.locator('textarea').last(),
+      dialog.getByRole('button', { name: 'Produce' }),
+    ]
+    const example = await field.inputValue()
+    t.match(JSON.parse(example), { method: /^(CARD|BANK)$/, email: /@example/ })
+    await field.fill('{"method": "card"}')
+    await send.click()
+    await dialog.getByText("the enum's symbols are CARD and BANK").waitFor()
+    await field.fill(example)
+    await send.click()
+    t.same((await broker.waitForMessages('payments'))[0]!.decodedValue, JSON.parse(example))
+  },
+)
+
 t.test('the produce form shows serializer warnings before it writes', async (t) => {
   const schemas = {
     'ids-value': { versions: [{ schema: '{"type":"string","logicalType":"uuid"}' }] },
@@ -133,7 +171,7 @@ t.test('the produce form shows serializer warnings before it writes', async (t) 
   const page = await openPage(t, broker.controlUrl!, 'topics/ids')
   await page.getByRole('button', { name: 'Produce' }).first().click()
   const dialog = page.getByRole('dialog')
-  await dialog.getByPlaceholder('Protobuf only').waitFor()
+  await waitForExample(page)
   await dialog.locator('textarea').last().fill('"order-1"')
   await dialog.getByRole('button', { name: 'Produce', exact: true }).click()
   await dialog.getByText('Warning for the value').waitFor()

@@ -3,6 +3,7 @@ import type { DisplayBytes } from '../../../record-io/display/display-bytes.js'
 import type { MessageRow } from '../../../record-io/display/message-row.js'
 import { originOf } from '../../../record-io/write/dead-letter-headers.js'
 import type { ProducedBatch } from '../../../record-io/write/produce-records.js'
+import type { SchemaExample } from '../../schemas/example.js'
 import type { SubjectsOverview } from '../../schemas/overview.js'
 import type { EditedPlan } from '../../topics/resend.js'
 import { get, post, useQuery } from '../api.js'
@@ -48,7 +49,8 @@ export function Produce(props: ProduceProps) {
   // The record's own partition is right for its key, whichever partitioner has selected it.
   const partition = chosen ?? (isKeyEdited ? '' : String(draft.partition ?? ''))
   const [edited, setValue] = useState(draft.value && typedOf(draft.value))
-  const value = edited ?? emptyValue(topic, subjects, latest)
+  const initial = useInitialValue(emptyValue(topic, subjects, latest), draft)
+  const value = edited ?? initial
   const [headers, setHeaders] = useState<readonly Header[]>(draft.headers ?? [])
   const [warnings, setWarnings] = useState<readonly string[]>([])
   const send = async () => {
@@ -198,6 +200,22 @@ async function toRecord(
 function useSubjects(): readonly string[] {
   const { value } = useQuery((signal) => get<SubjectsOverview>('api/schemas', { signal }), [])
   return (value?.subjects ?? []).flatMap(({ subject, deleted }) => (deleted ? [] : [subject]))
+}
+
+/** Adds an example to the empty value of a topic with a schema. */
+function useInitialValue(empty: Typed, draft: Draft): Typed {
+  const subject = draft.value ? undefined : empty.subject
+  const { value } = useQuery(
+    async (signal) => {
+      if (subject === undefined) return { subject }
+      const path = `api/schemas/${encodeURIComponent(subject)}/latest/example`
+      return { subject, ...(await get<SchemaExample>(path, { signal })) }
+    },
+    [subject],
+  )
+  return value?.subject === subject && value && 'json' in value
+    ? { ...empty, text: value.json }
+    : empty
 }
 
 /** Selects the format that the topic's messages or subject suggest. */
