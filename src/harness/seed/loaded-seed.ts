@@ -10,7 +10,9 @@ export interface LoadedSeed extends Seed {
   readonly records?: RecordImport
   /** The content of each topic's `file`. */
   readonly files?: ReadonlyMap<string, RecordSource>
-  /** Functions that return the digest of each topic's data file. */
+  /** The text of each topic's template. */
+  readonly templates?: ReadonlyMap<string, string>
+  /** Functions that return the digest of each topic's data file, or of its generator's options. */
   readonly fileDigests?: ReadonlyMap<string, () => string>
   /** Whether a start records its effects, so that later differences can be reported. */
   readonly isTracked?: boolean

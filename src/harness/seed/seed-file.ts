@@ -4,12 +4,14 @@ import { recordFile } from '../../record-io/read/record-file.js'
 import type { RecordSource } from '../../record-io/read/record-source.js'
 import type { RowOptions } from '../../record-io/read/row-options.js'
 import { EXACT_JSON, parseDocument, plainDocument } from '../../record-io/values/exact-records.js'
+import { jsonTextOf } from '../../record-io/values/seed-value.js'
 import { importCommand } from '../../record-io/write/import-command.js'
 import { RecordImport } from '../../record-io/write/record-import.js'
 import { parseJsonTree } from '../../util/json.js'
 import { errorAt, type Locate } from '../../util/key-path.js'
 import { textOf } from '../../util/text.js'
 import { contentDigest } from './digests.js'
+import { templateFileOf } from './generate-seed.js'
 import { type LoadedSeed, locateIn } from './loaded-seed.js'
 import { hasSchemaFiles } from './schema-seed.js'
 import { checkSeed, type Seed, type TopicSeed } from './seed.js'
@@ -99,7 +101,9 @@ export async function readSeed(
 
 /** Tests whether a seed names data files or schema files. */
 export const namesFiles = ({ topics = {}, schemas }: Seed): boolean =>
-  Object.values(topics).some((topic) => topic?.file !== undefined) || hasSchemaFiles(schemas)
+  Object.values(topics).some(
+    (topic) => (topic?.file ?? templateFileOf(topic?.generate)) !== undefined,
+  ) || hasSchemaFiles(schemas)
 
 /**
  * Reads the data files and the schema files of a valid seed.
@@ -122,7 +126,15 @@ export async function withFiles(
       files.set(name, topicFile(name, topic, path, content, storage.limits))
       fileDigests.set(name, lazyDigest(content))
     }
-    const loaded = { ...seed, ...(files.size > 0 && { files, fileDigests }) }
+    const templates = readTemplates(seed, directory, storage)
+    for (const [name, topic] of Object.entries(seed.topics ?? {})) {
+      if (topic?.generate === undefined) continue
+      // The records themselves can differ in another release, which is no edit of the seed.
+      const { count, keys, randomSeed, startTime } = topic.generate
+      const options = [count, templates.get(name), keys, randomSeed, startTime]
+      fileDigests.set(name, lazyDigest(JSON.stringify(options)))
+    }
+    const loaded = { ...seed, ...(fileDigests.size > 0 && { files, templates, fileDigests }) }
     if (hasSchemaFiles(seed.schemas)) {
       const { SchemaFiles } = await import('./schema-files.js')
       const schemaFiles = new SchemaFiles(seed.schemas!, directory, storage)
@@ -134,6 +146,30 @@ export async function withFiles(
     if (error instanceof TypeError) error.message = locateIn(seed, error)
     throw error
   }
+}
+
+/** Returns the text of each topic's template. @throws TypeError */
+function readTemplates(
+  { topics = {} }: Seed,
+  directory: string,
+  storage: SeedStorage,
+): Map<string, string> {
+  const templates = new Map<string, string>()
+  for (const [name, topic] of Object.entries(topics)) {
+    const template = topic?.generate?.template
+    if (template === undefined) continue
+    const at = `topics.${name}.generate.template`
+    const file = templateFileOf(topic!.generate)
+    if (file === undefined) {
+      templates.set(name, typeof template === 'string' ? template : jsonTextOf(at, template))
+      continue
+    }
+    const path = pathIn(directory, file)
+    const content = storage.read(path, MAX_MIB.json)
+    if (content === undefined) throw errorAt(at, `${path}: no such file`)
+    templates.set(name, textOf(content))
+  }
+  return templates
 }
 
 function lazyDigest(content: string | Uint8Array): () => string {

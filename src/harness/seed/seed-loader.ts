@@ -9,7 +9,7 @@ import { ConfigResourceType } from '../../metadata/config/resource.js'
 import { groupIds } from '../../observe/inspect/groups.js'
 import type { LocalBrokers } from '../../observe/local-broker.js'
 import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.js'
-import type { RecordSource, SourceRecord } from '../../record-io/read/record-source.js'
+import type { SourceRecord } from '../../record-io/read/record-source.js'
 import { prepareRecord } from '../../record-io/write/produce-records.js'
 import { type ImportTopic, RecordImport } from '../../record-io/write/record-import.js'
 import type { TopicConfigs } from '../../record-io/write/record-summary.js'
@@ -23,6 +23,7 @@ import { ALL_CONTEXTS } from './schema-seed.js'
 import type { GroupSeed, Seed, ShareGroupSeed, TopicRecordSeed, TopicSeed } from './seed.js'
 import { SeedRecord } from './seed-record.js'
 import type { SeedSerializer } from './seed-serializer.js'
+import { allRecords } from './seed-sources.js'
 import { hasHadRecords, SeedTracker } from './seed-tracker.js'
 import { type RecordRun, runsOf, TransactionWriter } from './seed-transactions.js'
 import { shareGroupsWarning } from './share-groups-warning.js'
@@ -153,13 +154,14 @@ export class SeedLoader {
     const unfilled = topics.filter(([name]) => !filled.has(name))
     const serializer = await this.#serializer(seed, unfilled)
     const listed = await listedRecords(unfilled, serializer)
-    const source = await withFileRecords(listed, seed, serializer)
+    const { source, warnings: sourceWarnings } = await allRecords(listed, seed, serializer, nowMs())
     const records = seed.records ?? (await RecordImport.read(source))
     const planned = new Map(topics.map(([name, each]) => [name, this.#plan(name, each, records)]))
     const targets = new Map(unfilled.map(([name]) => [name, planned.get(name)!]))
     const warnings = [
       ...withoutKeys(seed.warnings ?? []),
       ...(serializer?.warnings ?? []),
+      ...sourceWarnings,
       ...records.findProblems(targets, nowMs()),
       ...withoutKeys(topics.flatMap(([name, each]) => this.#configChanges(name, each))),
     ]
@@ -384,34 +386,7 @@ const isTransactional = ({ transaction }: TopicRecordSeed): boolean => transacti
 
 const needsSchema = (topic: TopicSeed | null): boolean =>
   (topic?.keySchema ?? topic?.valueSchema) !== undefined &&
-  (topic?.file !== undefined || (topic?.records?.length ?? 0) > 0)
-
-/** Joins the listed records of topics with those of their files. @throws TypeError or RegistryError */
-async function withFileRecords(
-  listed: ReadonlyMap<string, SourceRecord[]>,
-  { topics, files }: LoadedSeed,
-  serializer?: SeedSerializer,
-): Promise<RecordSource> {
-  const sources: [file: string, source: RecordSource][] = []
-  for (const name of listed.keys()) {
-    const { file, valueSchema } = topics![name] ?? {}
-    if (file === undefined) continue
-    const source = files!.get(name)!
-    sources.push([file, valueSchema ? await serializer!.file(source, valueSchema) : source])
-  }
-  return async function* () {
-    yield* listed.values()
-    for (const [file, source] of sources) {
-      try {
-        for await (const chunk of source())
-          yield chunk.map((each) => ({ ...each, at: `${file}: ${each.at}` }))
-      } catch (error) {
-        if (error instanceof Error) error.message = `${file}: ${error.message}`
-        throw error
-      }
-    }
-  }
-}
+  ((topic?.file ?? topic?.generate) !== undefined || (topic?.records?.length ?? 0) > 0)
 
 const RECORDS_PER_SLICE = 2000
 

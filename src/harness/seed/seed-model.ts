@@ -55,6 +55,25 @@ const dataFileFields = {
   columns: either(text(), list(text()), ROW_OPTION),
 }
 
+const GenerateModel = object(
+  {
+    count: integer(
+      'Number of records to generate from valueSchema, from the template or from both.',
+      0,
+    ),
+  },
+  {
+    template: anything('A JSON template with placeholders, or the path of a file with one.'),
+    keys: integer('Number of distinct values of keyField.', 1),
+    randomSeed: integer('Selects other values.', 0),
+    startTime: either(
+      integer(),
+      text(),
+      "The time in the first record's values, or now. Default: 2026-01-01T00:00:00Z.",
+    ),
+  },
+)
+
 /** The structure of a JSON or YAML seed. The seed parser validates it. */
 export const SeedModel = object(
   {},
@@ -69,6 +88,7 @@ export const SeedModel = object(
             records: list(SeededRecord),
             keySchema: text('The subject whose latest schema serializes the keys.'),
             valueSchema: text('The subject whose latest schema serializes the values.'),
+            generate: GenerateModel,
             ...dataFileFields,
           },
         ),

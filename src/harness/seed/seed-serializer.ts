@@ -1,3 +1,4 @@
+import type { GeneratorSchema } from '../../record-io/generate/model.js'
 import type { RecordSource } from '../../record-io/read/record-source.js'
 import { unlessAbsent } from '../../record-io/schemas/exported-schemas.js'
 import { InvalidValueError, SchemaSerializer } from '../../record-io/schemas/schema-serializer.js'
@@ -60,7 +61,13 @@ export class SeedSerializer {
     return records
   }
 
-  /** Serializes a file's values. Reads after {@link assignIds} use the final schema id. */
+  /** Returns a subject's latest schema, for a generator. */
+  async schema(subject: string): Promise<GeneratorSchema> {
+    const { schema, source } = await this.#latest(subject)
+    return { type: schema.schemaType, source }
+  }
+
+  /** Serializes the values of a file or a generator. Reads after {@link assignIds} use the final schema id. */
   async file(records: RecordSource, subject: string): Promise<RecordSource> {
     const { schema, source } = await this.#latest(subject)
     const target = { schemaType: schema.schemaType, id: schema.id ?? 0 }

@@ -141,7 +141,8 @@ class Converter {
     const own = new Set<string>()
     for (const { key: written, value } of pairs) {
       const key = this.yaml.isAlias(written) ? this.#target(written) : (written as Node)
-      if (!this.yaml.isScalar(key)) this.#fail(key, 'a key must be a scalar')
+      if (!this.yaml.isScalar(key))
+        this.#fail(key, 'a key must be a scalar; put a value that starts with {{ in quotes')
       const name = key.source ?? ''
       if (isCopy) this.#expansion += name.length
       if (name === '<<' && key.type === 'PLAIN') {
@@ -227,6 +228,7 @@ function roleOf(path: Path): 'payload' | 'inside' | 'structure' {
   const start = path.findIndex((step, i) => step === 'records' && typeof path[i + 1] === 'number')
   // In a project file, the path starts with `seed`, and with an index if that is a list.
   const section = path.find((step) => step !== 'seed' && typeof step === 'string')
+  if (section === 'topics' && path.join('.').includes('.generate.template.')) return 'inside'
   if (start < 0 || section !== 'topics') return 'structure'
   const [field, header] = path.slice(start + 2)
   const headerSteps = typeof header === 'number' ? 2 : 1

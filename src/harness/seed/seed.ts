@@ -6,6 +6,7 @@ import {
   requireInteger,
 } from '../../record-io/values/record-seed.js'
 import { invalidKey } from '../../util/key-path.js'
+import { checkGenerate, GENERATE_ROW_OPTIONS, type GenerateSeed } from './generate-seed.js'
 import { checkSubject, type SubjectSeed } from './schema-seed.js'
 
 const SEEDED_TRANSACTIONS = ['committed', 'aborted', 'open'] as const
@@ -26,6 +27,8 @@ export interface TopicSeed extends RowOptions {
   readonly records?: readonly TopicRecordSeed[]
   /** A data file to load instead of `records`, relative to the seed file or else the working directory. */
   readonly file?: string
+  /** Generates the records, instead of `records` or `file`. */
+  readonly generate?: GenerateSeed
   /** A schema registry subject whose latest schema serializes the record keys. */
   readonly keySchema?: string
   /** A schema registry subject whose latest schema serializes the record values. */
@@ -68,6 +71,7 @@ const TOPIC_FIELDS = [
   'keySchema',
   'valueSchema',
   'file',
+  'generate',
   ...ROW_OPTIONS,
 ]
 
@@ -95,7 +99,7 @@ export function checkSeed(value: unknown): Seed {
 
 /** @throws TypeError */
 export function checkTopic(at: string, value: unknown, fields = TOPIC_FIELDS): void {
-  const { partitions, replicas, configs, records, ...texts } = objectAt(at, value, fields)
+  const { partitions, replicas, configs, records, generate, ...texts } = objectAt(at, value, fields)
   if (texts.nullMarker === null) throw invalidKey(`${at}.nullMarker`, 'must be in quotes')
   for (const [name, text] of Object.entries(texts)) {
     const kind = name.endsWith('Schema') ? 'a subject name' : 'a string'
@@ -104,7 +108,9 @@ export function checkTopic(at: string, value: unknown, fields = TOPIC_FIELDS): v
       throw invalidKey(`${at}.${name}`, `must be ${kind}`)
   }
   checkRowOptions(texts, (name) => `${at}.${name}`)
-  const rowOption = ROW_OPTIONS.find((name) => texts[name] !== undefined)
+  if (generate !== undefined) checkGenerate(at, generate, { records, ...texts })
+  const allowed = generate === undefined ? [] : GENERATE_ROW_OPTIONS
+  const rowOption = ROW_OPTIONS.find((name) => texts[name] !== undefined && !allowed.includes(name))
   if (rowOption && texts.file === undefined)
     throw invalidKey(`${at}.${rowOption}`, 'requires a file')
   if (texts.file !== undefined && (records ?? texts.keySchema) !== undefined) {
@@ -113,7 +119,11 @@ export function checkTopic(at: string, value: unknown, fields = TOPIC_FIELDS): v
   if (partitions !== undefined) requireInteger(`${at}.partitions`, partitions, 1)
   if (replicas !== undefined) requireInteger(`${at}.replicas`, replicas, 1)
   checkConfigs(`${at}.configs`, configs ?? {})
-  if (records === undefined) return
+  if (records !== undefined) checkRecords(at, records)
+}
+
+/** @param at the path of the topic @throws TypeError */
+function checkRecords(at: string, records: unknown): void {
   if (!Array.isArray(records)) throw invalidKey(`${at}.records`, 'must be a list')
   for (const [i, record] of records.entries()) {
     checkRecord(`${at}.records[${i}]`, record, ['transaction'])

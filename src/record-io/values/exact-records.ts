@@ -46,7 +46,8 @@ export async function plainDocument(
   const entries: [string, unknown][] = []
   for (const [name, member] of json) {
     await budget.spend()
-    if (!isArray(member)) entries.push([name, await plainDocument(member, budget)])
+    if (isGenerator(name, member)) entries.push([name, plainGenerator(member)])
+    else if (!isArray(member)) entries.push([name, await plainDocument(member, budget)])
     else entries.push([name, await budget.map(member, itemConverter(name))])
   }
   return Object.fromEntries(entries)
@@ -54,7 +55,8 @@ export async function plainDocument(
 
 /**
  * Converts JSON to plain values. A number that a double would change becomes a string. The keys, values
- * and headers in a list of `records` stay exact, and so do the schemas in a list of `versions`.
+ * and headers in a list of `records` stay exact, and so do the schemas in a list of `versions`
+ * and the template in `generate`.
  */
 export function plainValue(json: Json): unknown {
   if (json instanceof JsonNumber) {
@@ -62,19 +64,27 @@ export function plainValue(json: Json): unknown {
     return text.length <= MAX_DOUBLE_LENGTH && fits(text, 'double') ? Number(text) : text
   }
   if (isArray(json)) return json.map(plainValue)
-  return mapMembers(json, (name, member) =>
-    isArray(member) ? member.map(itemConverter(name)) : plainValue(member),
-  )
+  return mapMembers(json, (name, member) => {
+    if (isGenerator(name, member)) return plainGenerator(member)
+    return isArray(member) ? member.map(itemConverter(name)) : plainValue(member)
+  })
 }
+
+const isGenerator = (name: string, json: Json): boolean =>
+  name === 'generate' && isObject(json) && json.has('template')
+
+const plainGenerator = (json: Json): unknown => withDocumentAsText(json, 'template')
 
 function itemConverter(listName: string): (item: Json) => unknown {
   if (listName === 'records') return plainRecord
   return listName === 'versions' ? plainVersion : plainValue
 }
 
-const plainVersion = (json: Json): unknown =>
+const plainVersion = (json: Json): unknown => withDocumentAsText(json, 'schema')
+
+const withDocumentAsText = (json: Json, documentName: string): unknown =>
   mapMembers(json, (name, member) => {
-    const isDocument = name === 'schema' && (isObject(member) || isArray(member))
+    const isDocument = name === documentName && (isObject(member) || isArray(member))
     return isDocument ? printJson(member) : plainValue(member)
   })
 

@@ -7,8 +7,9 @@ import { UPLOAD_LIMITS } from '../../../record-io/read/read-limits.js'
 import type { Mutex } from '../../../util/mutex.js'
 import type { RestoreResult } from '../../api/broker-content.js'
 import type { LoadedSeed } from '../../seed/loaded-seed.js'
-import { namesFiles, parseSeed, type SeedFormat } from '../../seed/seed-file.js'
+import { namesFiles, parseSeed, type SeedFormat, withFiles } from '../../seed/seed-file.js'
 import { SeedModel } from '../../seed/seed-model.js'
+import { memoryStorage } from '../../seed/seed-storage.js'
 import type { BrokerSnapshot } from '../../snapshot/snapshot.js'
 import { UndoError } from '../../snapshot/undo.js'
 import type { ControlContext } from '../context.js'
@@ -204,7 +205,7 @@ async function seedIn(content: string, format: SeedFormat, topic = ''): Promise<
   if (Object.hasOwn(seed.topics ?? {}, '')) {
     throw badRequest('Some records have no topic: specify a default with ?topic=NAME')
   }
-  if (!namesFiles(seed)) return seed
+  if (!namesFiles(seed)) return withFiles(seed, '', memoryStorage(new Map()))
   throw new HttpError(
     400,
     'SEED_NAMES_FILES',

@@ -172,9 +172,16 @@ t.test('a wrong annotation is reported', async (t) => {
 t.test('the error for an unknown enum symbol lists the symbols', async (t) => {
   const method = { type: 'enum', name: 'Method', symbols: ['CARD', 'BANK'] }
   const proto = 'syntax = "proto3"; message P { Method a = 1; } enum Method { CARD = 0; BANK = 1; }'
-  const schemas = [avroRecord({ a: method }), avroRecord({ a: ['null', 'int', method] }), schemaOf('PROTOBUF', proto)]
+  const schemas = [
+    avroRecord({ a: method }),
+    avroRecord({ a: ['null', 'int', method] }),
+    schemaOf('PROTOBUF', proto),
+  ]
   for (const schema of schemas) {
-    await t.rejects(texts({ schema, template: '{"a":"card"}' }, 1), /"card" does not match .* \(at \/a\): the enum's symbols are CARD and BANK$/)
+    await t.rejects(
+      texts({ schema, template: '{"a":"card"}' }, 1),
+      /"card" does not match .* \(at \/a\): the enum's symbols are CARD and BANK$/,
+    )
   }
 })
 

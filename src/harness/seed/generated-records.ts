@@ -1,0 +1,78 @@
+/** Generates the records of a seed's topic. They depend only on the seed, so every machine gets the same. */
+import { WorkBudget } from '../../env/time/scheduler.js'
+import { finishesWithin } from '../../env/time/time-limit.js'
+import {
+  compileGenerator,
+  type GeneratorSchema,
+  type RecordGenerator,
+} from '../../record-io/generate/generator.js'
+import type { RecordSource, SourceRecord } from '../../record-io/read/record-source.js'
+import { timestampMs } from '../../record-io/values/timestamp.js'
+import { contentDigest } from './digests.js'
+import type { TopicSeed } from './seed.js'
+
+const DEFAULT_START_MS = Date.UTC(2026, 0, 1)
+const STEP_MS = 1000
+const MAX_BYTES = 2 ** 30
+/** Limits on the work between two iterations of the broker's event loop. */
+const SLICE_RECORDS = 200
+const SLICE_BYTES = 64 * 1024
+const SLICE_TIMEOUT_MS = 20_000
+
+export interface GeneratedTopic {
+  readonly name: string
+  readonly seed: TopicSeed
+  /** The text of the template. */
+  readonly template: string | undefined
+  readonly schema: GeneratorSchema | undefined
+  readonly nowMs: number
+}
+
+/** @throws TypeError */
+export async function generatedRecords(
+  topic: GeneratedTopic,
+): Promise<{ source: RecordSource; warnings: readonly string[] }> {
+  const { name, seed, template, schema } = topic
+  const { keyField, timestampField, timestampUnit } = seed
+  const { keys, randomSeed = Buffer.from(contentDigest(name), 'base64').readUInt32BE() } =
+    seed.generate!
+  const options = { schema, template, keyField, keys, timestampField, timestampUnit, randomSeed }
+  const generator = await compileGenerator(options)
+  return { source: () => slices(generator, topic), warnings: generator.warnings }
+}
+
+async function* slices(
+  generator: RecordGenerator,
+  { name, seed, nowMs }: GeneratedTopic,
+): AsyncGenerator<SourceRecord[]> {
+  const { count, startTime = DEFAULT_START_MS } = seed.generate!
+  const startMs = startTime === 'now' ? undefined : timestampMs(startTime)
+  const timeOf = (index: number): number =>
+    startMs === undefined ? nowMs : startMs + index * STEP_MS
+  const budget = new WorkBudget(1)
+  let next = generator.start(name)
+  let [done, totalBytes] = [0, 0]
+  while (done < count) {
+    let slice: SourceRecord[] = []
+    let bytes = 0
+    const isFinished = finishesWithin(SLICE_TIMEOUT_MS, (isRetry) => {
+      if (isRetry) {
+        next = generator.start(name)
+        for (let index = 0; index < done; index++) next(timeOf(index))
+        slice = []
+        bytes = 0
+      }
+      while (slice.length < Math.min(SLICE_RECORDS, count - done) && bytes < SLICE_BYTES) {
+        slice.push(next(timeOf(done + slice.length)))
+        bytes += slice.at(-1)!.record.value!.length
+      }
+    })
+    if (!isFinished)
+      throw new TypeError(`a pattern or constraint takes more than ${SLICE_TIMEOUT_MS} ms`)
+    done += slice.length
+    totalBytes += bytes
+    if (totalBytes > MAX_BYTES) throw new TypeError('the records exceed the limit of 1 GiB')
+    yield slice
+    await budget.spend()
+  }
+}

@@ -1,0 +1,66 @@
+import type { RecordSource, SourceRecord } from '../../record-io/read/record-source.js'
+import { type Problem, problemAt } from '../../util/key-path.js'
+import type { LoadedSeed } from './loaded-seed.js'
+import type { SeedSerializer } from './seed-serializer.js'
+
+/** The records of a file or a generator. */
+interface NamedSource {
+  /** The prefix of its errors: a file's path, or a key of the seed. */
+  readonly name: string
+  readonly isKey: boolean
+  readonly source: RecordSource
+}
+
+/**
+ * Joins the listed records of topics with those of their files and generators.
+ *
+ * @throws TypeError or RegistryError
+ */
+export async function allRecords(
+  listed: ReadonlyMap<string, SourceRecord[]>,
+  seed: LoadedSeed,
+  serializer: SeedSerializer | undefined,
+  nowMs: number,
+): Promise<{ source: RecordSource; warnings: Problem[] }> {
+  const sources: NamedSource[] = []
+  const warnings: Problem[] = []
+  for (const name of listed.keys()) {
+    const topic = seed.topics![name] ?? {}
+    const { file, generate, valueSchema } = topic
+    const serialized = (source: RecordSource): RecordSource | Promise<RecordSource> =>
+      valueSchema ? serializer!.file(source, valueSchema) : source
+    if (file !== undefined) {
+      sources.push({ name: file, isKey: false, source: await serialized(seed.files!.get(name)!) })
+    }
+    if (generate === undefined) continue
+    const place = { name: `topics.${name}.generate`, isKey: true }
+    try {
+      const { generatedRecords } = await import('./generated-records.js')
+      const schema = valueSchema ? await serializer!.schema(valueSchema) : undefined
+      const template = seed.templates?.get(name)
+      const generated = await generatedRecords({ name, seed: topic, template, schema, nowMs })
+      sources.push({ ...place, source: await serialized(generated.source) })
+      warnings.push(...generated.warnings.map((warning) => problemAt(place.name, warning)))
+    } catch (error) {
+      throw withName(error, place)
+    }
+  }
+  async function* source(): AsyncGenerator<readonly SourceRecord[]> {
+    yield* listed.values()
+    for (const named of sources) {
+      try {
+        for await (const chunk of named.source())
+          yield chunk.map((each) => ({ ...each, at: `${named.name}: ${each.at}` }))
+      } catch (error) {
+        throw withName(error, named)
+      }
+    }
+  }
+  return { source, warnings }
+}
+
+function withName(error: unknown, { name, isKey }: Omit<NamedSource, 'source'>): unknown {
+  if (!(error instanceof Error)) return error
+  const problem = problemAt(name, error.message)
+  return Object.assign(error, isKey ? problem : { message: problem.message })
+}
