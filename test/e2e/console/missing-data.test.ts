@@ -1,6 +1,7 @@
 import t from 'tap'
 import { startBroker, startCluster } from '../../../src/index.js'
 import { containing } from '../../support/assert-match.js'
+import { until } from '../../support/until.js'
 import { closeBrowser, openPage, screenshot } from './browser.js'
 
 t.teardown(closeBrowser)
@@ -125,7 +126,7 @@ t.test('reports a missing group coordinator instead of an empty list', async (t)
 })
 
 const waitForExample = (page: Awaited<ReturnType<typeof openPage>>) =>
-  page.waitForFunction(`[...document.querySelectorAll('dialog textarea')].at(-1)?.value`)
+  until(async () => (await page.getByRole('dialog').locator('textarea').last().inputValue()) !== '')
 
 t.test(
   'the produce form starts with a valid example, and lists the symbols of an enum',

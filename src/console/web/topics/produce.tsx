@@ -49,8 +49,7 @@ export function Produce(props: ProduceProps) {
   // The record's own partition is right for its key, whichever partitioner has selected it.
   const partition = chosen ?? (isKeyEdited ? '' : String(draft.partition ?? ''))
   const [edited, setValue] = useState(draft.value && typedOf(draft.value))
-  const initial = useInitialValue(emptyValue(topic, subjects, latest), draft)
-  const value = edited ?? initial
+  const value = useExample(emptyValue(topic, subjects, latest), edited)
   const [headers, setHeaders] = useState<readonly Header[]>(draft.headers ?? [])
   const [warnings, setWarnings] = useState<readonly string[]>([])
   const send = async () => {
@@ -202,9 +201,9 @@ function useSubjects(): readonly string[] {
   return (value?.subjects ?? []).flatMap(({ subject, deleted }) => (deleted ? [] : [subject]))
 }
 
-/** Adds an example to the empty value of a topic with a schema. */
-function useInitialValue(empty: Typed, draft: Draft): Typed {
-  const subject = draft.value ? undefined : empty.subject
+/** Returns the edited value, or else the empty one with an example if the topic has a schema. */
+function useExample(empty: Typed, edited: Typed | undefined): Typed {
+  const subject = edited ? undefined : empty.subject
   const { value } = useQuery(
     async (signal) => {
       if (subject === undefined) return { subject }
@@ -213,6 +212,7 @@ function useInitialValue(empty: Typed, draft: Draft): Typed {
     },
     [subject],
   )
+  if (edited) return edited
   return value?.subject === subject && value && 'json' in value
     ? { ...empty, text: value.json }
     : empty
