@@ -17,6 +17,10 @@ const FREQUENT_HEARTBEATS = {
 }
 const PATIENTLY = { timeoutMs: 60_000 }
 
+function recordOf(text) {
+  return { timestamp: BigInt(Date.now()), key: null, value: Buffer.from(text), headers: [] }
+}
+
 /** A broker with an input and an output topic, and the copiers that a test starts. */
 class Pipeline {
   /** The values of the committed input records, by partition. */
@@ -49,10 +53,6 @@ class Pipeline {
 
   /** Writes an aborted and a committed transaction to every input partition. */
   async addInput() {
-    const recordOf = (text) => {
-      const value = Buffer.from(text)
-      return { timestamp: BigInt(Date.now()), key: null, value, headers: [] }
-    }
     for (const partition of PARTITIONS) await this.source.send(partition, [recordOf('aborted')])
     await this.source.abort()
     for (const [partition, values] of this.#expected.entries()) {
@@ -119,6 +119,28 @@ for (const isVersion2 of [true, false]) {
       for (const fault of faults) await fault.waitForHits(2, PATIENTLY)
       await pipeline.assertContinues()
       assert.doesNotMatch(await stop(copier), /Aborted|Stopped/)
+    })
+
+    test('an abort arrives after its retry, during the next transaction', async (t) => {
+      const { broker } = await Pipeline.start(t, isVersion2)
+      const cluster = new Cluster(broker.bootstrapServers, 'a')
+      t.after(() => cluster.close())
+      const { mock } = t.mock.method(cluster, 'send')
+      const producer = new Producer(cluster, 'output', 'a')
+      await producer.start()
+      await producer.send(0, [recordOf('aborted')])
+      broker.faults.disconnect('EndTxn', 'before').once()
+      await producer.abort()
+      await producer.send(0, [recordOf('first')])
+      const abort = mock.calls.find((call) => call.arguments[0].name === 'EndTxn')
+      await assert.rejects(cluster.send(...abort.arguments), /PRODUCER_FENCED/)
+      await producer.send(0, [recordOf('second')])
+      await producer.commit()
+      const records = await broker.waitForMessages('output', 2, PATIENTLY)
+      assert.deepEqual(
+        records.map(({ value }) => value),
+        ['first', 'second'],
+      )
     })
 
     test('a batch that is written, but reported as failed', async (t) => {

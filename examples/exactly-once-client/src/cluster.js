@@ -17,6 +17,8 @@ const metadataRequest = (name) => ({
 
 /** The connections to a cluster. A route is an async function that returns a broker's address. */
 export class Cluster {
+  /** The number of requests that got no response. A broker may still process them. */
+  unanswered = 0
   #bootstrap
   #clientId
   #connections = new Map()
@@ -106,6 +108,7 @@ export class Cluster {
     try {
       return await this.#connections.get(address).request(api, body)
     } catch (error) {
+      this.unanswered++
       this.#connections.get(address).close()
       this.#connections.delete(address)
       throw error

@@ -75,7 +75,12 @@ export class Consumer {
   async leave() {
     if (this.memberEpoch === JOIN_EPOCH) return
     const request = this.#heartbeatRequest(LEAVE_EPOCH)
-    await this.#cluster.sendOnce(ConsumerGroupHeartbeat, this.#coordinator, request)
+    try {
+      await this.#cluster.sendOnce(ConsumerGroupHeartbeat, this.#coordinator, request)
+    } catch (error) {
+      // After these errors, the client is no longer a member.
+      if (error.action !== REJOIN) throw error
+    }
   }
 
   /** Has all fields, so that it can be repeated after a lost response. */

@@ -18,6 +18,8 @@ export class Producer {
   #sequences = new Map()
   /** Whether the coordinator may have an open transaction. */
   #isOpen = false
+  /** The cluster's number of unanswered requests when the epoch started. */
+  #unansweredBefore = 0
 
   constructor(cluster, topic, transactionalId) {
     this.#cluster = cluster
@@ -92,6 +94,8 @@ export class Producer {
     const response = await this.#toCoordinator(this.#apis.EndTxn, { committed })
     this.#isOpen = false
     if (this.#isVersion2) this.#adopt(response)
+    // Without a new epoch, a delayed request could become part of the next transaction.
+    else if (this.#cluster.unanswered > this.#unansweredBefore) await this.#initProducerId()
   }
 
   async #initProducerId() {
@@ -102,6 +106,7 @@ export class Producer {
   #adopt({ producerId, producerEpoch }) {
     this.#identity = { ...this.#identity, producerId, producerEpoch }
     this.#sequences.clear()
+    this.#unansweredBefore = this.#cluster.unanswered
   }
 
   #toCoordinator(api, body) {

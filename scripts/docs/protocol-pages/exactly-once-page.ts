@@ -21,7 +21,7 @@ const FIRST_ROWS = [
     'any',
     'no response, or a closed connection',
     'retry',
-    'The request may have succeeded. Look up the coordinator or leader again, and use a new connection. Repeat a ConsumerGroupHeartbeat with all its fields.',
+    'The request may have succeeded. Look up the coordinator or leader again, and use a new connection. Repeat a ConsumerGroupHeartbeat with all its fields. In transaction versions 0 and 1, [get a new epoch](rules.md#delayed-requests) after this transaction.',
   ],
   [
     'any',
@@ -60,6 +60,7 @@ Read the cluster's [transaction version](rules.md#transaction-versions) from [Ap
 | before a transaction's first batch for a partition | nothing | [AddPartitionsToTxn](add-partitions-to-txn.md), v3 or earlier |
 | before a transaction's first TxnOffsetCommit | nothing | [AddOffsetsToTxn](add-offsets-to-txn.md) |
 | after EndTxn | Use the producer id and epoch from the response. Restart every sequence number at 0. | Keep the epoch, and continue the sequence numbers. |
+| after EndTxn, if any request of the transaction had no response | nothing more | Send InitProducerId with the current id and epoch, and restart every sequence number at 0. This rejects [delayed requests](rules.md#delayed-requests). |
 
 ## Start
 
@@ -75,7 +76,7 @@ Read the cluster's [transaction version](rules.md#transaction-versions) from [Ap
 
 1. **Send a heartbeat** when one is due, and [apply a new assignment](#change-the-assignment). Heartbeats are also due during long retries.
 2. **Find the position** of each owned partition that has none. Send [OffsetFetch](offset-fetch.md) with \`requireStable\`, and name the
-   partitions. The member id is optional. If the offset is -1, use the earliest offset from [ListOffsets](list-offsets.md). To start at the latest offset instead,
+   partitions. The member id can be null. If the offset is -1, use the earliest offset from [ListOffsets](list-offsets.md). To start at the latest offset instead,
    look it up once and commit it before you process records. Otherwise a rewind skips records.
 3. **[Fetch](fetch.md)** with \`isolationLevel\` 1, and [remove aborted records](rules.md#filtering-aborted-records) and markers.
    If no [position](rules.md#the-next-fetch-offset) has advanced, return to step 1 without a transaction.
@@ -87,6 +88,7 @@ Read the cluster's [transaction version](rules.md#transaction-versions) from [Ap
    about a failed batch, and would commit without it.
 
 Do not send OffsetCommit for positions that a transaction covers. To shut down, end the open transaction, and then leave the group.
+UNKNOWN_MEMBER_ID in response to leaving means that the member has already left, in both group protocols. No error of that request needs an action.
 
 ## Change the assignment
 
@@ -111,7 +113,7 @@ const ERRORS = `## Errors
 | abort and rewind | Wait for the requests in flight. Send EndTxn with \`committed\` false, and handle its errors by the table. In transaction versions 0 and 1, omit it if no partition or group has been added. Then discard the fetched records, the unsent output and [all positions](rules.md#aborting-and-rewinding), and continue at step 1 of the loop. |
 | reinitialize | Abort and rewind, and continue with a new producer epoch and sequence numbers from 0. In transaction version 2, the abort provides that epoch. In versions 0 and 1, send InitProducerId with the current producer id and epoch after the abort has succeeded. |
 | rejoin | Abort and rewind if a transaction is open, and only then release all partitions. With the consumer protocol, join with epoch 0 and the same member id. In a classic group, send JoinGroup, with an empty member id after UNKNOWN_MEMBER_ID. |
-| stop | Send no further transactional request, and report the error. This is always safe: the next instance, or the transaction timeout, ends the open transaction. A new instance starts from the committed offsets. Do not restart a fenced instance while its successor runs, because they would fence each other. |
+| stop | Send no further transactional request, and report the error. Leave the group, so that other members get the partitions before the session expires. This is always safe: the next instance, or the transaction timeout, ends the open transaction. A new instance starts from the committed offsets. Do not restart a fenced instance while its successor runs, because they would fence each other. |
 
 - **Several errors.** Check the top-level error code and that of every partition. If their actions differ, stop takes precedence over
   rejoin, reinitialize, abort and retry, in that order.
@@ -119,7 +121,7 @@ const ERRORS = `## Errors
 - **A commit without a response** may have succeeded. Retry it or stop, and never send an abort instead. This also applies if the
   member has meanwhile lost its partitions.
 - **A transaction timeout** looks like a takeover, and the table treats it as one except in Produce. In transaction version 2,
-  [an abort distinguishes them](rules.md#transaction-timeouts). A client may therefore abort and rewind instead of stopping, after
+  [an abort succeeds](rules.md#transaction-timeouts) unless a takeover is complete. A client may therefore abort and rewind instead of stopping, after
   INVALID_PRODUCER_EPOCH from TxnOffsetCommit or INVALID_TXN_STATE from a commit.`
 
 const SOURCES = `The table follows the Java client of Apache Kafka 4.4. It omits UNKNOWN_PRODUCER_ID and DUPLICATE_SEQUENCE_NUMBER,

@@ -181,7 +181,7 @@ export const errorRows: readonly ErrorRow[] = [
     apis: ['ConsumerGroupHeartbeat'],
     errors: ['FENCED_MEMBER_EPOCH', 'UNKNOWN_MEMBER_ID'],
     action: 'rejoin',
-    note: '',
+    note: 'Unless the member was leaving.',
   },
   {
     apis: ['Heartbeat'],

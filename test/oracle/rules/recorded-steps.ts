@@ -341,6 +341,7 @@ export const RECORDED_STEPS: Readonly<Record<string, readonly RecordedStep[]>> =
     ],
   ],
   'Heartbeats of the consumer protocol': [
+    ['exactly-once', 'b leaves again [UNKNOWN_MEMBER_ID]: ConsumerGroupHeartbeat v1'],
     ['exactly-once', 'b repeats with all fields: ConsumerGroupHeartbeat v1', { partitions: [1] }],
     ['consumer-groups', 'no partitions [INVALID_REQUEST]: ConsumerGroupHeartbeat v1'],
     ['consumer-groups', 'no timeout [INVALID_REQUEST]: ConsumerGroupHeartbeat v1'],
@@ -486,7 +487,16 @@ export const RECORDED_STEPS: Readonly<Record<string, readonly RecordedStep[]>> =
     ['exactly-once', 'abandoned-2, output', { values: ['committed'] }],
     ['exactly-once', 'out-of-order-sequence-number-1, output', { values: ['committed'] }],
   ],
+  'Delayed requests': [
+    ['exactly-once', 'delayed-2, output', { values: ['first', 'second'] }],
+    ['exactly-once', 'delayed-1, output', { values: ['second'] }],
+    ['exactly-once', 'delayed-0, output', { values: ['second'] }],
+    ['exactly-once', 'delayed-with-new-epoch-1, output', { values: ['first', 'second'] }],
+    ['exactly-once', 'delayed-with-new-epoch-0, output', { values: ['first', 'second'] }],
+  ],
   'Transaction timeouts': [
+    ['exactly-once', 'incomplete-takeover, aborts [NONE]: EndTxn v5'],
+    ['exactly-once', 'incomplete-takeover, aborts after the takeover [PRODUCER_FENCED]: EndTxn v5'],
     ['exactly-once', 'timeout-2, late [INVALID_PRODUCER_EPOCH]: TxnOffsetCommit v6'],
     ['exactly-once', 'timeout-2, aborts [NONE]: EndTxn v5', { producerEpoch: 1 }],
     ['exactly-once', 'timeout-2, continues [NONE]: Produce v13'],

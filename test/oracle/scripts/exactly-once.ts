@@ -10,7 +10,12 @@ import {
   WITHOUT_RETENTION,
 } from '../../support/requests/fixtures.js'
 import type { Body, Session } from '../../support/requests/session.js'
-import { awaitCompleted, transactionalBatch } from '../../support/requests/transaction-requests.js'
+import {
+  awaitCompleted,
+  initBody,
+  initProducer,
+  transactionalBatch,
+} from '../../support/requests/transaction-requests.js'
 import type { Script } from '../support/script.js'
 import { createGroupTopic } from '../support/topic-order.js'
 import { INPUT, TransactionalClient } from '../support/transactional-client.js'
@@ -35,11 +40,14 @@ export const exactlyOnce: Script = {
     await staleMemberEpoch(t, 'stale-retried')
     await staleMemberEpoch(t, 'stale-aborted')
     await revocation(t)
+    await incompleteTakeover(t)
     for (const level of [2, 1, 0]) {
       await setLevel(t, level)
       await recoveries(t, level)
       await lostResponses(t, level)
       await abandonedBatch(t, level)
+      await delayedAbort(t, level, 'delayed')
+      if (level < 2) await delayedAbort(t, level, 'delayed-with-new-epoch')
       await takeover(t, level)
       await timeouts(t, level)
       if (level < 2) await newestVersions(t, level)
@@ -145,6 +153,8 @@ async function revocation(t: Session): Promise<void> {
   await second.heartbeat('takes over, and loses the response')
   await second.heartbeat('repeats with all fields [NONE]', all)
   await fetchOffsets(t, 'after the commit [NONE]', second)
+  await second.leave('leaves [NONE]')
+  await second.leave('leaves again [UNKNOWN_MEMBER_ID]')
 }
 
 interface Failure {
@@ -257,6 +267,34 @@ async function abandonedBatch(t: Session, level: number): Promise<void> {
   await client.write('the same sequence number [NONE]', 'committed')
   await client.end('commits [NONE]', true)
   await client.recordOutput('output')
+}
+
+/** The first attempt of an abort arrives during the next transaction. */
+async function delayedAbort(t: Session, level: number, name: 'delayed' | 'delayed-with-new-epoch') {
+  const client = await TransactionalClient.start(t, `${name}-${level}`, level)
+  await client.write('writes [NONE]', 'aborted')
+  const delayed = { ...client.producer, committed: false }
+  await client.end('the retry [NONE]', false)
+  if (name === 'delayed-with-new-epoch') await client.bumpEpoch('gets a new epoch [NONE]')
+  await client.write('writes [NONE]', 'first')
+  const isAccepted = name === 'delayed' && level < 2
+  const label = `${client.name}, the first attempt [${isAccepted ? 'NONE' : 'PRODUCER_FENCED'}]`
+  await t.request(label, ApiKey.EndTxn, client.isVersion2 ? 5 : 4, delayed)
+  await client.write('writes [NONE]', 'second')
+  await client.end('commits [NONE]', true)
+  await client.recordOutput('output')
+}
+
+/** The first instance aborts between two InitProducerId requests of its successor. */
+async function incompleteTakeover(t: Session): Promise<void> {
+  const old = await TransactionalClient.start(t, 'incomplete-takeover', 2)
+  await old.write('writes [NONE]', 'aborted')
+  const label = 'incomplete-takeover, the successor [CONCURRENT_TRANSACTIONS]'
+  await t.request(label, ApiKey.InitProducerId, 5, initBody(old.name))
+  await old.end('aborts [NONE]', false)
+  await old.write('continues [NONE]', 'aborted')
+  await initProducer(t, old.name)
+  await old.end('aborts after the takeover [PRODUCER_FENCED]', false)
 }
 
 /** A second instance takes over, and the first one continues. */

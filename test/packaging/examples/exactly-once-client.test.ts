@@ -7,6 +7,6 @@ t.test('the client without a Kafka library copies every record once', async (t) 
     command: 'npm',
     args: ['test', '--', '--test-reporter=junit', '--test-reporter-destination=report.xml'],
     report: reportIn('report.xml', junitTests),
-    testsMin: 10,
+    testsMin: 12,
   })
 })

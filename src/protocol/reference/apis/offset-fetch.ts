@@ -35,8 +35,9 @@ export const texts: ApiTexts = {
     topics: 'The topics to fetch offsets for. Null for all topics with committed offsets.',
     groups: 'The groups to fetch offsets for.',
     'groups.topics': 'The topics to fetch offsets for. Null for all topics with committed offsets.',
-    memberId: 'The member id. Null if the client is not a member.',
-    memberEpoch: 'The member epoch, or -1 if the client is not a member.',
+    memberId:
+      'The member id with the consumer protocol, which the coordinator then checks. Null for other clients, including members of a classic group.',
+    memberEpoch: 'The member epoch, or -1 if `memberId` is null.',
     requireStable:
       'Whether to return UNSTABLE_OFFSET_COMMIT while an open transaction has pending offsets for these partitions. The Java consumer sets it with either isolation level.',
   },

@@ -65,7 +65,7 @@ export const groups: RuleChapter = {
       title: 'Heartbeats of the consumer protocol',
       apis: ['ConsumerGroupHeartbeat'],
       text: [
-        'To join, send epoch 0, a subscription, `rebalanceTimeoutMs` and a `topicPartitions` array that is empty, not null. Since version 1, the client also generates its `memberId`. Otherwise the error is INVALID_REQUEST. Epoch -1 leaves the group.',
+        'To join, send epoch 0, a subscription, `rebalanceTimeoutMs` and a `topicPartitions` array that is empty, not null. Since version 1, the client also generates its `memberId`. Otherwise the error is INVALID_REQUEST. Epoch -1 leaves the group. If that request gets UNKNOWN_MEMBER_ID, the member has already left.',
         'In later requests, a null field means no change. So does a null `assignment` in a response. Any other `assignment` is the complete set of partitions that the member may own.',
         'Acknowledge an assignment by sending the owned partitions in `topicPartitions`. Until a member has acknowledged a revocation, its epoch does not advance, and no other member gets those partitions. It is removed after the rebalance timeout.',
         'After FENCED_MEMBER_EPOCH or UNKNOWN_MEMBER_ID, release all partitions and join with epoch 0. The previous epoch is accepted if the request lists only partitions that are still assigned, so send all fields after a lost response. The coordinator then repeats the assignment.',

@@ -20,7 +20,7 @@ export const transactions: RuleChapter = {
       title: 'Fencing a transactional producer',
       apis: ['InitProducerId', 'EndTxn', 'Produce'],
       text: [
-        'InitProducerId with a known transactional id increases the epoch, and aborts an open transaction. Retry while it returns CONCURRENT_TRANSACTIONS.',
+        'InitProducerId with a known transactional id increases the epoch, and aborts an open transaction. Retry while it returns CONCURRENT_TRANSACTIONS. The previous instance is certain to be fenced only when the request has succeeded.',
         'The previous instance then gets PRODUCER_FENCED from the transaction coordinator. Produce, TxnOffsetCommit and old versions of the other requests return INVALID_PRODUCER_EPOCH instead. A producer id that does not belong to the transactional id gets INVALID_PRODUCER_ID_MAPPING.',
         'To recover from an error, a producer sends its current id and epoch in InitProducerId (KIP-360). That request can be retried, and fails if another instance has taken over. However, it first aborts the open transaction of that instance, so do not send it after PRODUCER_FENCED.',
       ],
@@ -55,13 +55,21 @@ export const transactions: RuleChapter = {
       ],
     },
     {
+      title: 'Delayed requests',
+      apis: ['EndTxn', 'TxnOffsetCommit', 'InitProducerId'],
+      text: [
+        'A request without a response can still arrive after its retry, even during the next transaction. In transaction version 2, it has an old epoch, and is rejected.',
+        'In versions 0 and 1, it becomes part of the next transaction, without an error for the producer. A delayed abort loses records, and a delayed commit or TxnOffsetCommit can duplicate them. Therefore, if any request of a transaction had no response, end that transaction as usual, and then send InitProducerId with the current id and epoch. Start the next transaction with the new epoch, and sequence numbers from 0. The Java client does not take this precaution.',
+      ],
+    },
+    {
       title: 'Transaction timeouts',
       apis: ['InitProducerId', 'EndTxn'],
       text: [
         '`transactionTimeoutMs` must be positive and at most `transaction.max.timeout.ms`, or the error is INVALID_TRANSACTION_TIMEOUT.',
         'After that time, the coordinator aborts an open transaction and increases the epoch. The producer then appears fenced, although no other instance exists. Produce returns INVALID_PRODUCER_EPOCH. So does TxnOffsetCommit. A commit returns PRODUCER_FENCED, or INVALID_TXN_STATE in EndTxn v5.',
         [
-          'In transaction version 2, an abort with EndTxn v5 and the old epoch succeeds, and returns the new epoch. After a real takeover, it gets PRODUCER_FENCED. A client can therefore try to abort and rewind after these errors, although the Java client does so only for Produce.',
+          'In transaction version 2, an abort with EndTxn v5 and the old epoch succeeds, and returns the new epoch. Once the InitProducerId of another instance has succeeded, it gets PRODUCER_FENCED. While that request is still being retried, the abort can succeed too, and the next retry fences the producer. A client can therefore try to abort and rewind after these errors, although the Java client does so only for Produce.',
           'In versions 0 and 1, both the abort and InitProducerId with the old epoch get PRODUCER_FENCED. Only a new instance can continue.',
         ],
       ],
@@ -80,7 +88,7 @@ export const transactions: RuleChapter = {
       title: 'Rebalances during a transaction',
       apis: ['TxnOffsetCommit', 'ConsumerGroupHeartbeat', 'JoinGroup'],
       text: [
-        'Commit or abort the open transaction before you release a partition: before you acknowledge a revocation in ConsumerGroupHeartbeat, send JoinGroup, or leave the group. Until then, the member still owns the partition, and can commit its offset.',
+        'Commit or abort the open transaction before you release a partition: before you acknowledge a revocation in ConsumerGroupHeartbeat, send JoinGroup, or leave the group. Until then, the member still owns the partition, and can commit its offset. A client that sends no further transactional request can also leave with an open transaction.',
         'With the current member epoch or generation, the coordinator accepts offsets for any partition, even one that now belongs to another member. Therefore, never repeat a TxnOffsetCommit with a newer epoch, as you would an OffsetCommit after STALE_MEMBER_EPOCH. It succeeds, and commits records that the new owner has also processed.',
         'Look up the committed offset of every newly assigned partition, even if the member has owned it before.',
       ],
