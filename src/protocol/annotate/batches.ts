@@ -125,7 +125,7 @@ function countNote(count: number, baseOffset: bigint, lastOffsetDelta: number): 
   const reason =
     count === 0
       ? "empty: valid only after compaction, which retains the header of a producer's last batch"
-      : 'fewer records than offsets: valid only after compaction'
+      : 'fewer records than offsets: invalid in a Produce request, and otherwise the result of compaction'
   return `${reason}. A consumer continues at offset ${baseOffset + BigInt(lastOffsetDelta) + 1n}`
 }
 

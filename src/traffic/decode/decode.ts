@@ -16,6 +16,7 @@ import { fileKind } from './files.js'
 import { frameSections } from './frames.js'
 import type { RequestVersion } from './guess.js'
 import { logSections } from './log-file.js'
+import { withRejections } from './rejected-batches.js'
 import type { Section } from './section.js'
 import { bytesOfText } from './text-bytes.js'
 import { TextBytesError } from './text-bytes-error.js'
@@ -56,7 +57,7 @@ export async function* decodeStream(
   }
   const beginning = await reader.peek(SNIFF_BYTES)
   if (detects && isCapture(beginning)) {
-    yield* captureSections(reader, options.isWanted ?? (() => true), options)
+    yield* withRejections(captureSections(reader, options.isWanted ?? (() => true), options))
     return
   }
   if (detects && beginning.length > 0 && !isText(beginning) && isBatch(beginning)) {
@@ -75,7 +76,7 @@ export async function* decodeStream(
 /** Explains frames, record batches, or the contents of a bytes field. */
 export async function* decodeBytes(bytes: Buffer, options: DecodeOptions): AsyncGenerator<Section> {
   if (options.structure === 'request') {
-    yield* frameSections(bytes, undefined, { ...options, isRequest: true })
+    yield* withRejections(frameSections(bytes, undefined, { ...options, isRequest: true }))
     return
   }
   if (options.structure !== undefined) {
@@ -85,7 +86,7 @@ export async function* decodeBytes(bytes: Buffer, options: DecodeOptions): Async
   const contents = options.requestVersion ? undefined : fieldContentsSection(bytes)
   if (contents !== undefined) yield contents
   else if (isBatch(bytes)) yield* logSections(new ChunkReader(only(bytes)), undefined, options)
-  else yield* frameSections(bytes, options.requestVersion, options)
+  else yield* withRejections(frameSections(bytes, options.requestVersion, options))
 }
 
 async function* only(bytes: Buffer): AsyncGenerator<Buffer> {

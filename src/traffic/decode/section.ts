@@ -1,5 +1,13 @@
 import type { FrameDiagnosis } from '../../protocol/mistakes/mistake.js'
+import type { TopicPartition } from '../../protocol/topic-partition.js'
 import type { Explanation, Part } from '../explain/explain.js'
+
+/** A broker's response to an invalid batch. The topic is a name or an id. */
+export interface BatchRejection extends TopicPartition {
+  /** Such as `INVALID_RECORD`. */
+  readonly error: string
+  readonly reason: string
+}
 
 /** A unit of output: a frame, a record batch or a run of index entries. */
 export interface Section {
@@ -11,6 +19,8 @@ export interface Section {
   readonly notes: readonly string[]
   /** Present if the bytes are invalid. The notes include its description. */
   readonly diagnosis?: FrameDiagnosis
+  /** Present if a Produce request has invalid batches. The notes include their descriptions. */
+  readonly rejections?: readonly BatchRejection[]
   /** The position in the input. The offsets of the parts are relative to it. */
   readonly offset: number
   readonly bytes: Buffer
