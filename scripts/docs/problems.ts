@@ -25,6 +25,7 @@ The broker cannot always be sure that the corrected client is the one that faile
 - **The client has a default id,** such as \`kafkajs\` or \`rdkafka\`, which other applications share. A SASL error, a wrong name or fencing then
   remains a problem, unless a consumer's group or a fenced producer's transactional id identifies the client. Set \`client.id\` to avoid this.
 - **The connection failed before it sent a client id,** as with a TLS mismatch. The problem remains.
+- **Acknowledged records were discarded.** The problem remains, because they are still missing.
 
 A remaining problem ends ten minutes after the last failure, or when you restart samsa. If the count in its evidence no longer grows
 when you run the client, the remedy has worked.`

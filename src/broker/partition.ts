@@ -19,6 +19,7 @@ import { type PreparedBatch, prepareBatch } from '../storage/validation/batch-pr
 import { completed } from '../util/completed.js'
 import { ChangeWatchers } from './change-watchers.js'
 import type { TopicSettings } from './config/topic-settings.js'
+import { compareDuplicate } from './duplicate-comparison.js'
 import { Leadership, type LeadershipOptions } from './replication/leadership.js'
 
 /** Partitions of one request that are processed before yielding. Each may have to open its log. */
@@ -271,9 +272,16 @@ export class Partition {
         baseOffset: info.firstOffset,
         endOffset: info.lastOffset + 1,
         logAppendTimeMs: info.duplicate ? info.maxTimestamp : logAppendTimeMs,
+        isDuplicate: info.duplicate,
       })
     }
     log.append(records, epoch, AppendOrigin.CLIENT, appended, { guard })
+  }
+
+  /** See {@link compareDuplicate}. Rejects if the original's offset cannot be read. */
+  async compareDuplicate(duplicate: Buffer, baseOffset: number): Promise<string | undefined> {
+    const stored = await this.readToEnd(baseOffset, 1)
+    return compareDuplicate(this.#options.executor, stored, duplicate)
   }
 
   /**
@@ -496,6 +504,7 @@ export interface ProducedBatch {
    * timestamp, as in Kafka.
    */
   readonly logAppendTimeMs: number
+  readonly isDuplicate: boolean
 }
 
 /** Called once, when the batch is written to the leader's log or the append fails. */

@@ -96,6 +96,23 @@ export interface Rejection {
   mistake?: string | undefined
 }
 
+/** A produced batch that was not appended, because its partition has one with the same sequence numbers. */
+export interface DuplicateBatch {
+  readonly topic: string
+  readonly topicId: string
+  readonly partition: number
+  /** The offset of the original. */
+  readonly baseOffset: number
+  /** Valid until the response. */
+  readonly batch: Buffer
+  /**
+   * Compares a copy of {@link batch} with the original, and rejects if that is unreadable.
+   *
+   * @returns a digest of its keys and values if they differ
+   */
+  readonly compare: (copy: Buffer) => Promise<string | undefined>
+}
+
 /** A request's header and connection state. */
 export interface RequestContext {
   readonly peer: Peer
@@ -122,6 +139,8 @@ export interface RequestContext {
   malformed?: string
   /** See {@link addRejection}. */
   rejections?: Rejection[]
+  /** Set by the Produce handler. */
+  duplicates?: DuplicateBatch[]
   /** Set by an interceptor to fail partitions of a fetch. Returns the error code for a partition, if any. */
   refusePartition?: (topic: string | undefined, partition: number) => number | undefined
   fetchControl?: FetchControl

@@ -17,7 +17,7 @@ export class Fixture {
   static async start(t: Teardown, options: BrokerOptions = {}): Promise<Fixture> {
     const fixture = new Fixture(await startBroker(options))
     t.teardown(async () => {
-      for (const client of fixture.#clients) client.close()
+      fixture.disconnect()
       await fixture.broker.close()
     })
     return fixture
@@ -30,6 +30,11 @@ export class Fixture {
     const client = WireClient.to(this.broker.bootstrapServers)
     this.#clients.push(client)
     return new FixtureClient(client, clientId)
+  }
+
+  /** Closes all connections. */
+  disconnect(): void {
+    for (const client of this.#clients) client.close()
   }
 
   /** Sends a request and returns the undecoded response frame. */

@@ -381,7 +381,7 @@ class Produce {
     const { maxMessageBytes } = partition.settings.validation
     const batch = convertUp(records, partition.name, maxMessageBytes)
     if (batch !== undefined) return partition.prepare(batch, batch.length, acks, nowMs, behindMs)
-    const emptyBatch = { baseOffset: -1, endOffset: 0, logAppendTimeMs: -1 }
+    const emptyBatch = { baseOffset: -1, endOffset: 0, logAppendTimeMs: -1, isDuplicate: false }
     this.#pending.appended(response, emptyBatch, partition.leaderLog().logStartOffset)
     this.#pending.complete()
     return undefined
@@ -401,6 +401,7 @@ class Produce {
     }
     const appended: ProduceCallback = (error, produced) => {
       if (error !== null) return done(error)
+      if (produced.isDuplicate) this.#addDuplicate(partition, batch.records, produced.baseOffset)
       this.#pending.appended(response, produced, partition.log.logStartOffset)
       if (acks !== -1) return done(null)
       this.services.replicas.whenCommitted(partition, produced.endOffset, timeoutMs, done)
@@ -417,6 +418,18 @@ class Produce {
     } catch (error) {
       this.#fail(response, error, partition.topic, partition)
     }
+  }
+
+  #addDuplicate(partition: Partition, batch: Buffer, baseOffset: number): void {
+    this.context.duplicates ??= []
+    this.context.duplicates.push({
+      topic: partition.topic,
+      topicId: partition.topicId,
+      partition: partition.partition,
+      baseOffset,
+      batch,
+      compare: (copy) => partition.compareDuplicate(copy, baseOffset),
+    })
   }
 
   #fail(

@@ -24,6 +24,7 @@ import type { ShareFetchResponse } from '../../protocol/schema/share-fetch.js'
 import { partitionName } from '../../protocol/topic-partition.js'
 import { bounded, evictOldest } from './bounds.js'
 import { ConnectionHistory } from './connection-history.js'
+import { DiscardedWrites } from './discarded-writes.js'
 import { type FailureEvent, failuresIn, hasError, RecentFailures } from './failures.js'
 import {
   DEFAULT_TRACKING,
@@ -32,6 +33,7 @@ import {
   type FetchTracking,
 } from './fetch-tracker.js'
 import { MemberHistories } from './member-history.js'
+import { type RejectedBatch, RejectedWrites } from './rejected-writes.js'
 
 /** Maximum number of closed connections of consumers, of producers, and of other clients. */
 export const MAX_CLOSED = 200
@@ -45,6 +47,8 @@ const MAX_NEW_PARTITIONS = 1000
 export class ClientHistory implements RequestObserver {
   readonly failures = new RecentFailures()
   readonly members = new MemberHistories()
+  readonly discardedWrites = new DiscardedWrites()
+  readonly rejectedWrites = new RejectedWrites()
   /** By client id, the time at which its last evicted consumer or producer connection had closed. */
   readonly evictedMs = new Map<string, number>()
   /** The creation times of the newest partitions, by name. */
@@ -61,7 +65,7 @@ export class ClientHistory implements RequestObserver {
 
   /** @param clock the pacing clock */
   constructor(
-    private readonly nodeId: number,
+    readonly nodeId: number,
     private readonly clock: Clock,
   ) {}
 
@@ -73,6 +77,8 @@ export class ClientHistory implements RequestObserver {
   clear(): void {
     this.failures.clear()
     this.members.clear()
+    this.discardedWrites.clear()
+    this.rejectedWrites.clear()
     this.evictedMs.clear()
     this.createdMs.clear()
     this.#closedReaders.clear()
@@ -147,7 +153,7 @@ export class ClientHistory implements RequestObserver {
   ): boolean {
     switch (context.apiKey) {
       case ApiKey.Produce:
-        return addProduce(connection, request as ProduceRequest, response)
+        return this.#addProduce(connection, context, request as ProduceRequest, response)
       case ApiKey.Fetch:
         this.#sessions.responded(connection.fetches, response as FetchResponse)
         return addFetch(connection, request as FetchRequest, response as FetchResponse)
@@ -175,12 +181,49 @@ export class ClientHistory implements RequestObserver {
     if (context.apiKey === ApiKey.EndTxn) {
       const { committed, producerId, producerEpoch } = request as EndTxnRequest
       if (committed) connection.commits++
-      else connection.aborts++
+      else {
+        connection.aborts++
+        connection.abortedMs = connection.lastMs
+      }
       if ('producerEpoch' in response) connection.endedProducer = `${producerId}:${producerEpoch}`
     }
     connection.lookups.addResponse(context.apiKey, request, response, connection.lastMs)
     this.members.add(connection, request, response)
     return true
+  }
+
+  #addProduce(
+    connection: ConnectionHistory,
+    { duplicates }: RequestContext,
+    { topicData, transactionalId, acks }: ProduceRequest,
+    response: Partial<ProduceResponse>,
+  ): boolean {
+    connection.acks = acks
+    if (transactionalId) connection.transactionalId ||= bounded(transactionalId)
+    const errors = produceErrors(response)
+    let rejected: RejectedBatch[] | undefined
+    for (const { name, topicId, partitionData } of topicData) {
+      const topic = name || topicId
+      for (const { index: partition, records: batch } of partitionData) {
+        if (!batch) continue
+        const errorCode = errors?.get(`${partition} ${topic}`)
+        if (errorCode === undefined) connection.addWrite(topic, partition, batch)
+        else {
+          rejected ??= []
+          rejected.push({ topic, partition, errorCode, batch })
+        }
+      }
+    }
+    // A client that has disconnected does not receive the response.
+    if (connection.closedMs !== undefined) return errors === undefined
+    if (rejected) this.rejectedWrites.add(connection, transactionalId, rejected)
+    duplicates?.forEach((each) => {
+      const hasFailed = [each.topic, each.topicId].some((id) =>
+        errors?.has(`${each.partition} ${id}`),
+      )
+      if (!hasFailed) this.discardedWrites.add(connection, each)
+    })
+    return errors === undefined
   }
 
   #addUnanswered(
@@ -208,12 +251,13 @@ export class ClientHistory implements RequestObserver {
     const connection = new ConnectionHistory(this.nodeId, peer.clientAddress, nowMs)
     this.#byPeer.set(peer, connection)
     this.#open.add(connection)
-    if (peer.hasEnded) this.#closed(connection)
-    else peer.endListeners.add(() => this.#closed(connection))
+    if (peer.hasEnded) this.#closed(connection, peer)
+    else peer.endListeners.add(() => this.#closed(connection, peer))
     return connection
   }
 
-  #closed(connection: ConnectionHistory): void {
+  #closed(connection: ConnectionHistory, peer: Peer): void {
+    connection.isClosedByClient = peer.clientClosedMs !== undefined
     connection.closedMs = this.clock.monotonicMs()
     this.#open.delete(connection)
     const closed = this.#closedSetFor(connection).add(connection)
@@ -236,28 +280,19 @@ const changedTopics = (
 ): readonly (string | null)[] =>
   results.filter(({ errorCode }) => !errorCode).map(({ name }) => name)
 
-function addProduce(
-  connection: ConnectionHistory,
-  { topicData, transactionalId, acks }: ProduceRequest,
-  { responses = [] }: Partial<ProduceResponse>,
-): boolean {
-  connection.acks = acks
-  if (transactionalId) connection.transactionalId ||= bounded(transactionalId)
-  let rejected: Set<string> | undefined
+/** Returns the error codes by `PARTITION TOPIC`, with the topic's name and with its id. */
+function produceErrors({
+  responses = [],
+}: Partial<ProduceResponse>): ReadonlyMap<string, number> | undefined {
+  let errors: Map<string, number> | undefined
   for (const { name, topicId, partitionResponses } of responses) {
     for (const { index, errorCode } of partitionResponses) {
       if (!errorCode) continue
-      rejected ??= new Set()
-      rejected.add(`${index} ${name}`).add(`${index} ${topicId}`)
+      errors ??= new Map()
+      errors.set(`${index} ${name}`, errorCode).set(`${index} ${topicId}`, errorCode)
     }
   }
-  for (const { name, topicId, partitionData } of topicData) {
-    const topic = name || topicId
-    for (const { index, records } of partitionData) {
-      if (records && !rejected?.has(`${index} ${topic}`)) connection.addWrite(topic, index, records)
-    }
-  }
-  return rejected === undefined
+  return errors
 }
 
 function addFetch(

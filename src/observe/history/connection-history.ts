@@ -39,6 +39,7 @@ export class ConnectionHistory {
   lastApiKey = NEVER
   lastMs: number
   closedMs: number | undefined
+  isClosedByClient = false
   /** The time of the last request without errors, by API key. */
   readonly succeededMs: (number | undefined)[] = []
   readonly groupIds = new Set<string>()
@@ -56,6 +57,8 @@ export class ConnectionHistory {
   /** The numbers of its successful EndTxn requests. */
   commits = 0
   aborts = 0
+  /** The time of its latest abort. */
+  abortedMs = NEVER
   /** The `ID:EPOCH` that its last EndTxn request has replaced with a new epoch (KIP-890). */
   endedProducer: string | undefined
   readonly fetches = new FetchTracker()

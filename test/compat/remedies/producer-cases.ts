@@ -114,6 +114,22 @@ export const PRODUCER_CASES: Cases = {
     await stage.produce()
     return () => stage.produce({}, { idempotent: true })
   },
+  'discarded-write': async (stage) => {
+    const { faults } = await stage.start()
+    const config = { idempotent: true, retry: { retries: 1 } }
+    const failedProducer = async () => {
+      const producer = await stage.producer(config)
+      const fault = faults.disconnect('Produce', 'after')
+      await stage.t.rejects(producer.send({ topic: 'orders', messages: [{ value: 'failed' }] }))
+      await fault.stop()
+      return producer
+    }
+    await (await failedProducer()).send({ topic: 'orders', messages: [{ value: 'lost' }] })
+    return async () => {
+      await (await failedProducer()).disconnect()
+      await stage.produce({}, config)
+    }
+  },
   'producer-fenced': async (stage) => {
     await stage.start()
     const older = await stage.producer({ transactionalId: 'shop' })

@@ -1,6 +1,7 @@
 // Causes the problem of every rule, applies its remedy, and expects the problem to end.
 
 import t from 'tap'
+import type { Problem } from '../../../src/observe/diagnosis/report/problems.js'
 import { RULES } from '../../../src/observe/diagnosis/rules/rules.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { CLUSTER_CASES } from './cluster-cases.js'
@@ -24,6 +25,12 @@ const NEEDS_CLIENT_ID = [
   'unsupported-version',
 ]
 
+/** Lost records stay lost, so their problem only expires. */
+async function requireNoFurtherLoss(stage: Stage, { rule, remedy }: Problem): Promise<void> {
+  stage.t.match(remedy, /ends 10 minutes after/)
+  stage.t.match((await stage.find(rule)).findings[0]!.text, /discarded 1 record for/)
+}
+
 process.env.XDG_STATE_HOME = temporaryDirectory(t)
 t.jobs = 4
 
@@ -44,6 +51,7 @@ for (const [rule, cases] of Object.entries(CASES)) {
       t.notMatch(problem.remedy, /undefined|\b(GROUP|TOPIC|USER)\b/)
       await applyRemedy(problem)
       if (isAnonymous) t.match((await stage.find(rule)).findings[0]!.text, /ends 10 minutes after/)
+      else if (rule === 'discarded-write') await requireNoFurtherLoss(stage, problem)
       else await stage.recovered()
     })
   }

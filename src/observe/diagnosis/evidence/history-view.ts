@@ -4,9 +4,11 @@ import { groupBy } from '../../../util/group-by.js'
 import { mayBelongTo } from '../../attribution.js'
 import type { ClientHistory } from '../../history/client-history.js'
 import type { ConnectionHistory } from '../../history/connection-history.js'
+import type { DiscardedWrite } from '../../history/discarded-writes.js'
 import type { Failure } from '../../history/failures.js'
 import type { MemberHistory } from '../../history/member-history.js'
 import { NEVER, type ReadHistory } from '../../history/read-history.js'
+import type { RejectedWrite } from '../../history/rejected-writes.js'
 
 /** A connection that has fetched a partition. */
 export interface Reader {
@@ -21,6 +23,8 @@ export class HistoryView {
   readonly connections: readonly ConnectionHistory[]
   /** Newest first. */
   readonly failures: readonly Failure[]
+  /** Newest first. */
+  readonly rejectedWrites: readonly RejectedWrite[]
   /** By group id, in the order of their latest assignments. */
   readonly members: ReadonlyMap<string, readonly MemberHistory[]>
   readonly #readers: ReadonlyMap<string, readonly Reader[]>
@@ -32,7 +36,7 @@ export class HistoryView {
   constructor(
     private readonly histories: readonly ClientHistory[],
     readonly topicName: (topic: string) => string,
-    sinceMs = Number.NEGATIVE_INFINITY,
+    private readonly sinceMs = Number.NEGATIVE_INFINITY,
   ) {
     this.isRecorded = histories.length > 0
     this.connections = histories
@@ -46,6 +50,7 @@ export class HistoryView {
         ({ connection, lastMs }) => !isBrokerClientId(connection.clientId) && lastMs >= sinceMs,
       )
       .sort((a, b) => b.lastMs - a.lastMs)
+    this.rejectedWrites = this.#recent(histories.flatMap((each) => each.rejectedWrites.all))
     const members = histories
       .flatMap(({ members }) => members.all)
       .filter((member) => endOf(member) >= sinceMs)
@@ -55,6 +60,16 @@ export class HistoryView {
       connection.reads.map((read) => ({ connection, read })),
     )
     this.#readers = groupBy(readers, ({ read }) => this.nameOf(read))
+  }
+
+  /** Newest first. */
+  async discardedWrites(): Promise<readonly DiscardedWrite[]> {
+    const all = await Promise.all(this.histories.map((each) => each.discardedWrites.all()))
+    return this.#recent(all.flat())
+  }
+
+  #recent<T extends { readonly atMs: number }>(events: readonly T[]): readonly T[] {
+    return events.filter(({ atMs }) => atMs >= this.sinceMs).sort((a, b) => b.atMs - a.atMs)
   }
 
   /** Returns a name such as `orders-0`, also for a topic id. */

@@ -18,6 +18,7 @@ import {
   unownedPartitions,
 } from '../checks/groups.js'
 import { consumerLoops, retriedRecords } from '../checks/loops.js'
+import { discardedWrites, unrepeatedWrites } from '../checks/lost-writes.js'
 import { unlessProcessing } from '../checks/processing.js'
 import { timedOutTransactions, timestampsInSeconds } from '../checks/producers.js'
 import { growingLags, idleMembers, skippedRecords } from '../checks/progress.js'
@@ -41,6 +42,8 @@ const CHECKS: readonly Check[] = [
   blockingTransactions,
   timedOutTransactions,
   timestampsInSeconds,
+  discardedWrites,
+  unrepeatedWrites,
   repeatedJoins,
   expiredSessions,
   groupStates,

@@ -116,6 +116,11 @@ const SECTIONS: readonly SectionDefinition[] = [
     linesOf: (each) => each.lateTopics(),
   },
   { id: 'testWarnings', title: 'Test warnings', linesOf: (each) => each.testWarnings() },
+  {
+    id: 'rejectedWrites',
+    title: 'Rejected writes that were not repeated',
+    linesOf: rejectedWrites,
+  },
   { id: 'problems', title: 'Problems and remedies', linesOf: problems },
   { id: 'clients', title: 'Clients', linesOf: clients },
 ]
@@ -223,6 +228,13 @@ async function observe(source: ReportSource): Promise<Observation> {
     hasFault: (api) => requests.some((each) => each.api === api && each.faults.length > 0),
   })
   return { evidence, diagnosis: await diagnose(evidence, await splitKeys(evidence)) }
+}
+
+async function rejectedWrites({ observation }: SectionSource): Promise<readonly string[]> {
+  const { diagnosis } = await observation()
+  const notes = diagnosis.notes.filter(({ rule }) => rule === 'write-not-repeated')
+  const advice = notes.slice(0, 1).map(({ cause, remedy }) => `${cause} ${remedy}`)
+  return [...notes.flatMap(({ findings }) => findings.map(({ text }) => text)), ...advice]
 }
 
 /** Omits the problems that only repeat an error response. A group's line has the evidence about it. */

@@ -84,6 +84,25 @@ export const PRODUCER_RULES = {
         `If it recurs, set ${setting('max.in.flight.requests.per.connection=1')}.`,
     ],
   },
+  'discarded-write': {
+    tone: 'warn',
+    title: 'Acknowledged records were discarded',
+    cause:
+      'The producer reused the sequence numbers of a stored batch, so the broker treated the new records as a retry. kafkajs does this after a failed send.',
+    remedy:
+      'Send the missing records again. After a failed send, create a new producer, and do not overlap the sends of one producer. The problem ends 10 minutes after the last loss.',
+  },
+  'write-not-repeated': {
+    tone: 'info',
+    title: 'Rejected write was not repeated',
+    cause:
+      'The application may have handled the error. kafkajs can also omit a retry and report success, if one send has records for several partitions.',
+    remedy: ({ library = 'kafkajs' }) => [
+      'Check that the application handles failed sends.',
+      (library === 'kafkajs' || library === 'NestJS') &&
+        `With ${library}, pass the records of only one partition to each send.`,
+    ],
+  },
   'mixed-partitioners': {
     tone: 'warn',
     title: 'Producers use different partitioners',

@@ -27,6 +27,7 @@ export const RULES: Readonly<Record<RuleName, Rule<RuleName>>> = DECLARED
 
 /** The notes that often show a fault, most likely first. All other notes follow them. */
 export const NOTE_ORDER: readonly RuleName[] = [
+  'write-not-repeated',
   'many-connections',
   'no-progress',
   'not-fetching',

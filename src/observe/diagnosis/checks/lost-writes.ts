@@ -1,0 +1,116 @@
+// Finds records that a producer has sent, and that are missing from their topic.
+
+import { TRANSACTION_STATE_TOPIC } from '../../../coordinator/transaction/transaction-config.js'
+import { ApiKey } from '../../../protocol/api-keys.js'
+import { errorName } from '../../../protocol/errors.js'
+import { counted, listed } from '../../../util/format.js'
+import { groupBy } from '../../../util/group-by.js'
+import type { ConnectionHistory } from '../../history/connection-history.js'
+import { NEVER } from '../../history/read-history.js'
+import type { RejectedWrite } from '../../history/rejected-writes.js'
+import { ago, type Evidence, PROBLEM_MS } from '../evidence/evidence.js'
+import { clientName, isOpen } from '../evidence/history-view.js'
+import { libraryOf } from '../evidence/libraries.js'
+import { RecentRecords } from '../evidence/recent-records.js'
+import { about, finding, type SubjectFinding } from '../rules/finding.js'
+import type { RuleName } from '../rules/rules.js'
+import { COMMAND_CLIENT_ID } from './failure-recovery.js'
+
+/** Time in ms without a rejection or a Metadata request after which a client has stopped retrying. */
+const QUIET_MS = 5000
+
+function aboutTopic(
+  rule: RuleName,
+  name: string,
+  connection: ConnectionHistory,
+  text: string,
+): SubjectFinding {
+  const { clientId } = connection
+  const facts = { library: libraryOf(connection) }
+  const found = finding(rule, text, { clientId, facts, see: ['topics', name] })
+  return about({ kind: 'Topic', name, groups: [] }, found)
+}
+
+export async function* discardedWrites(evidence: Evidence): AsyncIterable<SubjectFinding> {
+  const { history, nowMs } = evidence
+  const recent = (await history.discardedWrites()).filter(({ atMs }) => nowMs - atMs < PROBLEM_MS)
+  const byWriter = groupBy(recent, ({ topic, connection }) => `${topic} ${clientName(connection)}`)
+  for (const writes of byWriter.values()) {
+    const { topic, connection, atMs } = writes[0]!
+    const amounts = [...groupBy(writes, (each) => history.nameOf(each))].map(([place, own]) => {
+      const count = own.reduce((sum, { records }) => sum + records, 0)
+      return `${counted(count, 'record')} for \`${place}\``
+    })
+    const text = `The broker acknowledged and discarded ${listed(amounts)} from client ${clientName(connection)} (last ${ago(evidence, atMs)}). The stored records with the same sequence numbers have other keys or values.`
+    yield aboutTopic('discarded-write', topic, connection, text)
+  }
+}
+
+/** Searches the whole topic, because a retry can have another batch and another partition. */
+export async function* unrepeatedWrites(evidence: Evidence): AsyncIterable<SubjectFinding> {
+  const { history, topics, brokers, nowMs } = evidence
+  const candidates = history.rejectedWrites.filter(
+    (write) =>
+      !write.isRepeated &&
+      nowMs - write.atMs < PROBLEM_MS &&
+      write.connection.clientId !== COMMAND_CLIENT_ID &&
+      (write.transactionalId ? isCommitted(write, evidence) : hasStoppedRetrying(write, evidence)),
+  )
+  const recent = new RecentRecords(brokers)
+  for (const [topic, writes] of groupBy(candidates, (each) => history.topicName(each.topic))) {
+    const oldest = Math.min(...writes.map(({ timestamp }) => timestamp))
+    const stored = await recent.since(oldest, topics.get(topic) ?? [])
+    if (stored === undefined) continue
+    for (const write of writes) {
+      const missing = write.fingerprints.filter(
+        (each) => (stored.get(each) ?? -Infinity) < write.timestamp,
+      )
+      write.isRepeated = missing.length === 0
+      if (write.isRepeated) continue
+      const text = describeUnrepeated(write, missing.length, evidence)
+      yield aboutTopic('write-not-repeated', topic, write.connection, text)
+    }
+  }
+}
+
+function describeUnrepeated(write: RejectedWrite, missing: number, evidence: Evidence): string {
+  const { connection, errorCode, records, fingerprints, transactionalId, atMs } = write
+  const bound = fingerprints.length < records ? 'at least ' : ''
+  const rest = records === 1 ? 'it' : `${bound}${missing} of them`
+  const commit = transactionalId ? ` The transaction of \`${transactionalId}\` was committed.` : ''
+  return `Produce from client ${clientName(connection)} failed with ${errorName(errorCode)} (${ago(evidence, atMs)}) and had ${counted(records, 'record')} for \`${evidence.history.nameOf(write)}\`. The topic has not received ${rest} since.${commit}`
+}
+
+const succeededMs = (connection: ConnectionHistory, apiKey: ApiKey): number =>
+  connection.succeededMs[apiKey] ?? NEVER
+
+function hasStoppedRetrying({ connection }: RejectedWrite, { history, nowMs }: Evidence): boolean {
+  const { clientId } = connection
+  const own = history.connections.filter((each) => each.clientId === clientId)
+  if (connection.isClosedByClient && !own.some(isOpen)) return true
+  const latest = history.rejectedWrites.find((each) => each.connection.clientId === clientId)!
+  // A client that waits for a leader keeps requesting metadata.
+  const lookupsMs = own.map((each) => succeededMs(each, ApiKey.Metadata))
+  return nowMs - Math.max(latest.atMs, ...lookupsMs) >= QUIET_MS
+}
+
+/** Whether a write's transaction was certainly committed. An abort is a correct reaction to the error. */
+function isCommitted({ transactionalId, atMs }: RejectedWrite, evidence: Evidence): boolean {
+  const { history } = evidence
+  const own = history.connections.filter((each) => each.transactionalId === transactionalId)
+  const endsMs = own.map((each) => succeededMs(each, ApiKey.EndTxn)).filter((ms) => ms > atMs)
+  if (endsMs.length === 0 || !areCoordinatorsRecorded(evidence)) return false
+  // A connection records only its latest requests, so a later abort also hides the commit.
+  return own
+    .filter(({ openedMs }) => openedMs <= Math.min(...endsMs))
+    .every((each) => Math.max(each.abortedMs, succeededMs(each, ApiKey.InitProducerId)) < atMs)
+}
+
+/** Whether no broker of another process can have received an abort. */
+function areCoordinatorsRecorded({ metadata, histories = [] }: Evidence): boolean {
+  const { partitions = [] } =
+    metadata.topics.find(({ name }) => name === TRANSACTION_STATE_TOPIC) ?? {}
+  return partitions.every(({ replicaNodes }) =>
+    replicaNodes.every((id) => histories.some(({ nodeId }) => nodeId === id)),
+  )
+}
