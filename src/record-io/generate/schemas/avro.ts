@@ -71,9 +71,9 @@ class AvroConverter {
       case 'long':
         return integerShape(64)
       case 'float':
-        return { kind: 'number', min: inclusive(-3.4e38), max: inclusive(3.4e38), bounds: 'type' }
+        return floatShape(3.4e38)
       case 'double':
-        return { kind: 'number', min: inclusive(-1e308), max: inclusive(1e308), bounds: 'type' }
+        return floatShape(1e308)
       case 'string':
         return STRING
       case 'bytes':
@@ -127,6 +127,16 @@ class AvroConverter {
       return requiredField(name, type.type === 'union' ? this.#union(type, convert) : convert(type))
     })
     return { kind: 'object', name: schema.name.name, fields }
+  }
+}
+
+function floatShape(max: number): Shape {
+  return {
+    kind: 'number',
+    min: inclusive(-max),
+    max: inclusive(max),
+    isFloat: true,
+    bounds: 'type',
   }
 }
 

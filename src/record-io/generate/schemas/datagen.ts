@@ -10,7 +10,7 @@ import type { Schema } from '../../../schema-registry/avro/schema.js'
 import { type Bound, stricter } from '../../../schema-registry/json/bound.js'
 import { decimal } from '../../../schema-registry/json/decimal.js'
 import { type Json, JsonNumber } from '../../../util/json.js'
-import { formatDecimal, inclusive, integerShape, satisfiable } from '../values/numbers.js'
+import { asFloat, formatDecimal, inclusive, integerShape, satisfiable } from '../values/numbers.js'
 import {
   choice,
   computed,
@@ -104,7 +104,8 @@ function valueShape(target: Annotated, annotations: Annotations): Shape {
     return { ...shape, keys: keyShape, length: length ?? shape.length, coversLength }
   }
   const regex = schema.type === 'string' ? annotations.text('regex') : undefined
-  if (regex !== undefined) return constrainedString({ kind: 'string', pattern: regex, length })
+  if (regex !== undefined)
+    return constrainedString({ kind: 'string', pattern: regex, length, isWholeMatch: true })
   if (length === undefined) return shape
   return randomLetters(coversLength ? length : { min: length.min, max: length.min + 16 })
 }
@@ -220,7 +221,8 @@ function iterationShape(schema: Schema, type: NumberShape | undefined, json: Avr
   const at = iteration(type ?? integerShape(64), json)
   return computed((sequence) => {
     const text = at(BigInt(sequence.count(owner)))
-    return type ? new JsonNumber(text) : text
+    if (type === undefined) return text
+    return type.isFloat ? asFloat(new JsonNumber(text)) : new JsonNumber(text)
   })
 }
 

@@ -19,7 +19,7 @@ import {
   USUAL_LENGTH,
 } from '../values/shape.js'
 
-const FLOAT: Shape = { kind: 'number', bounds: 'type' }
+const FLOAT: Shape = { kind: 'number', isFloat: true, bounds: 'type' }
 const BYTES: Shape = { kind: 'string', format: 'byte' }
 
 const SCALARS: Readonly<Record<ScalarType, Shape>> = {

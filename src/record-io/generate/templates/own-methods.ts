@@ -99,7 +99,7 @@ function multiple({ args, template }: Call): Shape {
 function fromRegExp({ args }: Call): Shape {
   const [pattern] = args
   if (typeof pattern !== 'string' || args.length > 1) throw new CallError('expected one string')
-  return constrainedString({ kind: 'string', pattern })
+  return constrainedString({ kind: 'string', pattern, isWholeMatch: true })
 }
 
 function itemsOf(json: Json | undefined, usage: string): readonly Json[] {

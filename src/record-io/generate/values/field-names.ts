@@ -1,4 +1,5 @@
 /** The table of realistic values, by field name. */
+import type { Faker } from '@faker-js/faker'
 import type { Sequence } from './sequence.js'
 import { uuid } from './uuid.js'
 
@@ -18,6 +19,11 @@ const birth = (sequence: Sequence): number =>
   Math.floor(sequence.nowMs - (18 + 62 * sequence.fraction()) * YEAR_MS)
 const isoDate = (ms: number): string => new Date(ms).toISOString().slice(0, 10)
 
+/** Reuses the values of a slow method of Faker. */
+const pooled = (generate: (faker: Faker) => string): Meaning => ({
+  text: (sequence) => sequence.pooled(generate),
+})
+
 export const IDENTIFIER: Meaning = { text: uuid, range: [1, 1000, 0], isCounter: true }
 
 /**
@@ -27,14 +33,14 @@ export const IDENTIFIER: Meaning = { text: uuid, range: [1, 1000, 0], isCounter:
 const TABLE: readonly (readonly [string, Meaning])[] = [
   ['(?<=\\.)id|^(.+)\\.\\1_id', IDENTIFIER],
   ['id|uuid|guid|userid', { text: uuid, range: [1, 1000, 0] }],
-  ['e_mail(_address)?', { text: ({ faker }) => faker.internet.exampleEmail().toLowerCase() }],
+  ['e_mail(_address)?', { text: emailAddress }],
   ['(first|given)_name', { text: ({ faker }) => faker.person.firstName() }],
   ['(last|family|sur)_name', { text: ({ faker }) => faker.person.lastName() }],
   ['user[.]name|full_name', { text: fullName }],
   ['user(_name)?|login', { text: ({ faker }) => faker.internet.username() }],
-  ['(product|item)(_name)?', { text: ({ faker }) => faker.commerce.productName() }],
-  ['(company|merchant|vendor|brand|store)(_name)?', { text: ({ faker }) => faker.company.name() }],
-  ['(city|town)(_name)?|location', { text: ({ faker }) => faker.location.city() }],
+  ['(product|item)(_name)?', pooled((faker) => faker.commerce.productName())],
+  ['(company|merchant|vendor|brand|store)(_name)?', pooled((faker) => faker.company.name())],
+  ['(city|town)(_name)?|location', pooled((faker) => faker.location.city())],
   ['country_code', { text: ({ faker }) => faker.location.countryCode() }],
   ['country(_name)?', { text: ({ faker }) => faker.location.country() }],
   ['address_state|province|region', { text: ({ faker }) => faker.location.state() }],
@@ -43,19 +49,19 @@ const TABLE: readonly (readonly [string, Meaning])[] = [
     { text: (s) => s.faker.location.zipCode(), range: [10000, 99999] },
   ],
   ['ip(_address)?', { text: ({ faker }) => faker.internet.ipv4() }],
-  ['street(_name)?|address', { text: ({ faker }) => faker.location.streetAddress() }],
-  ['host(_name)?|domain', { text: ({ faker }) => faker.internet.domainName() }],
-  ['file(_name)?', { text: ({ faker }) => faker.system.commonFileName() }],
+  ['street(_name)?|address', pooled((faker) => faker.location.streetAddress())],
+  ['host(_name)?|domain', pooled((faker) => faker.internet.domainName())],
+  ['file(_name)?', pooled((faker) => faker.system.commonFileName())],
   ['name|customer|author', { text: fullName }],
   ['(phone|mobile)(_number)?', { text: (s) => s.faker.phone.number({ style: 'international' }) }],
-  ['url|uri|link|website', { text: ({ faker }) => faker.internet.url() }],
-  ['user_agent', { text: ({ faker }) => faker.internet.userAgent() }],
+  ['url|uri|link|website', pooled((faker) => faker.internet.url())],
+  ['user_agent', pooled((faker) => faker.internet.userAgent())],
   ['currency(_code)?', { text: (s) => s.pick(['USD', 'EUR', 'GBP', 'JPY', 'CHF', 'INR']) }],
   ['status|state', { text: (s) => s.pick(['new', 'pending', 'active', 'completed']) }],
   ['category|department', { text: ({ faker }) => faker.commerce.department() }],
   ['colou?r', { text: ({ faker }) => faker.color.human() }],
   ['sku|code', { text: ({ faker }) => faker.string.alphanumeric({ length: 8, casing: 'upper' }) }],
-  ['description|comment|message|note|text|title', { text: (s) => s.faker.lorem.sentence() }],
+  ['description|comment|message|note|text|title', pooled((faker) => faker.lorem.sentence())],
   ['price|amount|total|cost|balance|fee', { range: [1, 500, 2] }],
   ['quantity|qty|count', { range: [1, 10, 0] }],
   ['age', { range: [18, 80, 0] }],
@@ -64,6 +70,7 @@ const TABLE: readonly (readonly [string, Meaning])[] = [
   ['temp(erature)?', { range: [-10, 40, 1] }],
   ['lat(itude)?', { range: [-90, 90, 5] }],
   ['lon(gitude)?|lng', { range: [-180, 180, 5] }],
+  ['(response|processing|elapsed|wait|load)_time(_ms)?|duration|latency', { range: [1, 1000, 0] }],
   ['year', { range: [2000, 2030, 0] }],
   ['month', { range: [1, 12, 0] }],
   ['day', { range: [1, 28, 0] }],
@@ -84,6 +91,14 @@ const MAX_NAME_LENGTH = 100
 
 function fullName({ faker }: Sequence): string {
   return `${faker.person.firstName()} ${faker.person.lastName()}`
+}
+
+export function emailAddress(sequence: Sequence): string {
+  const name = fullName(sequence)
+    .toLowerCase()
+    .replace(' ', '.')
+    .replace(/[^a-z.]/g, '')
+  return `${name}${sequence.int(1, 99)}@example.${sequence.pick(['com', 'net', 'org'])}`
 }
 
 export function meaningOf(typeName: string, fieldName: string): Meaning | undefined {

@@ -53,6 +53,15 @@ const boundText = ({ value, isExclusive }: Bound, sign: string): string =>
   `${sign}${isExclusive ? '' : '='} ${formatDecimal(1n, value)}`
 
 export function numberGenerator(shape: NumberShape, meaning: Meaning | undefined): ValueGenerator {
+  const generate = exactGenerator(shape, meaning)
+  return shape.isFloat ? (sequence) => asFloat(generate(sequence) as JsonNumber) : generate
+}
+
+/** Adds a fraction to a long integer, because serializers refuse to round an integer. */
+export const asFloat = (number: JsonNumber): JsonNumber =>
+  /^-?\d{8,}$/.test(number.text) ? new JsonNumber(`${number.text}.0`) : number
+
+function exactGenerator(shape: NumberShape, meaning: Meaning | undefined): ValueGenerator {
   if (shape.bounds === 'annotation') return uniform(multiplesOf(shape, USUAL_PLACES))
   const all = multiplesOf(shape, USUAL_PLACES)
   const isCovered = shape.bounds === 'constraint' && all.last - all.first <= MAX_COVERED_VALUES

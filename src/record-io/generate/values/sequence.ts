@@ -12,6 +12,7 @@ export const VALUE_SIZE = 8
 /** Beyond this size or depth, a record gets only the parts that its schema requires. */
 const FULL_SIZE = 32 * 1024
 const FULL_DEPTH = 8
+const POOL_SIZE = 4096
 
 /** The state of one run of a generator. A random seed determines all its values. */
 export class Sequence {
@@ -32,6 +33,7 @@ export class Sequence {
   rejections = 0
   /** Whether a value violated a constraint, so that the next should be varied instead of realistic. */
   isRetry = false
+  readonly #pools = new Map<object, string[]>()
   readonly #counts = new Map<object, number>()
 
   /** @param omittedShare the share of optional fields that are null or absent */
@@ -83,6 +85,16 @@ export class Sequence {
 
   pick<T>(items: readonly T[]): T {
     return items[Math.floor(this.fraction() * items.length)]!
+  }
+
+  /** Returns one of a limited number of results of a slow function. A retry gets a new one. */
+  pooled(generate: (faker: Faker) => string): string {
+    if (this.isRetry) return generate(this.faker)
+    if (!this.#pools.has(generate)) this.#pools.set(generate, new Array(POOL_SIZE))
+    const pool = this.#pools.get(generate)!
+    const index = this.int(0, POOL_SIZE - 1)
+    pool[index] ??= generate(this.faker)
+    return pool[index]
   }
 
   /** Returns the number of earlier calls with the same owner. */

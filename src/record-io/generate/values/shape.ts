@@ -29,6 +29,8 @@ export interface NumberShape {
   readonly max?: Bound | undefined
   /** The number that divides every value. It is 1 for an integer. */
   readonly step?: Decimal | undefined
+  /** Whether the type is binary floating point. */
+  readonly isFloat?: boolean
   /** Maximum number of decimal places. */
   readonly scale?: number | undefined
   /**
@@ -48,6 +50,8 @@ export interface StringShape {
   readonly kind: 'string'
   readonly length?: LengthRange | undefined
   readonly pattern?: string | undefined
+  /** Whether the pattern describes the whole value, instead of being a constraint on a realistic one. */
+  readonly isWholeMatch?: boolean
   /** A `format` of JSON Schema. */
   readonly format?: string | undefined
 }

@@ -1,5 +1,5 @@
 import { translatePattern } from '../../../util/patterns/pattern-syntax.js'
-import type { Meaning } from './field-names.js'
+import { emailAddress, type Meaning } from './field-names.js'
 import { numberGenerator } from './numbers.js'
 import { parsePattern, patternText } from './patterns.js'
 import type { Sequence, ValueGenerator } from './sequence.js'
@@ -17,7 +17,7 @@ const word: TextGenerator = ({ faker }) => faker.lorem.word()
 const email: TextGenerator = (sequence) =>
   sequence.isRetry
     ? `${letters(sequence, sequence.int(1, 40))}@example.com`
-    : sequence.faker.internet.exampleEmail().toLowerCase()
+    : emailAddress(sequence)
 const hostname: TextGenerator = (sequence) => `${word(sequence)}.example.com`
 const url: TextGenerator = (sequence) =>
   `https://example.com/${sequence.isRetry ? letters(sequence, sequence.int(0, 40)) : word(sequence)}`
@@ -56,7 +56,7 @@ export function constrainedString(shape: StringShape): Shape {
   const hasFormat = format !== undefined && FORMATS.has(format)
   if (pattern === undefined && !(hasFormat && shape.length)) return shape
   try {
-    const expression = pattern === undefined ? undefined : translatePattern(pattern).expression
+    const expression = expressionOf(shape)
     const min = Math.max(length.min, pattern === undefined ? 0 : parsePattern(pattern).min)
     const rule = pattern === undefined ? `the format ${format}` : `the pattern ${pattern}`
     const problem = `no text was found for ${rule}${shape.length ? ' within the length limits' : ''}`
@@ -73,6 +73,13 @@ export function constrainedString(shape: StringShape): Shape {
   }
 }
 
+/** @throws SyntaxError */
+function expressionOf({ pattern, isWholeMatch }: StringShape): RegExp | undefined {
+  if (pattern === undefined) return undefined
+  const { expression } = translatePattern(pattern)
+  return isWholeMatch ? new RegExp(`^(?:${expression.source})$`, expression.flags) : expression
+}
+
 export function stringGenerator(shape: StringShape, meaning: Meaning | undefined): ValueGenerator {
   const generate = textGenerator(shape, meaning)
   return (sequence) => {
@@ -87,8 +94,12 @@ function textGenerator(shape: StringShape, meaning: Meaning | undefined): TextGe
   const formatted = formatGenerator(shape.format, meaning)
   if (pattern !== undefined) {
     const term = parsePattern(pattern)
+    if (shape.isWholeMatch) return (sequence) => patternText(term, sequence, length)
+    const expression = expressionOf(shape)!
+    const preferred = formatted ?? (meaning && realisticGenerator(meaning))
     return (sequence) => {
-      if (formatted && !sequence.isRetry) return formatted(sequence)
+      const usual = sequence.isRetry ? undefined : preferred?.(sequence)
+      if (usual !== undefined && expression.test(usual) && fits(usual, length!)) return usual
       const text = patternText(term, sequence, length)
       // A pattern without anchors also matches longer text.
       const padding = letters(sequence, length!.min - [...text].length)
@@ -99,7 +110,8 @@ function textGenerator(shape: StringShape, meaning: Meaning | undefined): TextGe
   const realistic = realisticGenerator(meaning)
   const { min, max } = length ?? ANY_LENGTH
   return (sequence) => {
-    const text = sequence.isRetry ? undefined : realistic(sequence)
+    const isVaried = sequence.isRetry && sequence.fraction() < 0.5
+    const text = isVaried ? undefined : realistic(sequence)
     if (text !== undefined && (length === undefined || fits(text, length))) return text
     const least = Math.min(max, Math.max(min, sequence.isRetry ? 0 : 1))
     return letters(sequence, sequence.int(least, Math.min(max, min + MAX_ADDED_LENGTH)))

@@ -51,6 +51,15 @@ t.test('formats', async (t) => {
   )
 })
 
+t.test('a realistic value is used if it matches the pattern', async (t) => {
+  const properties = {
+    email: { type: 'string', pattern: '^\\S+@\\S+$' },
+    city: { type: 'string', pattern: '^\\d$' },
+  }
+  for (const each of await values(required(properties), 5))
+    t.match(each, { email: /@example\./, city: /^\d$/ })
+})
+
 t.test('numbers are exact', async (t) => {
   const big = '{"type":"integer","minimum":9007199254740993,"maximum":9007199254740995}'
   t.strictSame(distinct(await texts(json(big), 50)), [

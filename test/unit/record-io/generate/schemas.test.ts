@@ -37,6 +37,25 @@ t.test('a field gets a value that fits its name', async (t) => {
   t.match(product.name, /^\S+ \S+ \S+$/, 'the type tells which kind of name')
 })
 
+t.test('a name gives a valid value for every type', async (t) => {
+  const names =
+    'id email city zip price latitude year birthDate date createdAt responseTime other'.split(' ')
+  const decimal = { type: 'bytes', logicalType: 'decimal', precision: 2, scale: 2 }
+  const date = { type: 'int', logicalType: 'date' }
+  const schemas = [
+    ...['int', 'long', 'float', 'double', 'string', 'bytes', decimal, date].map((type) =>
+      avroRecord(Object.fromEntries(names.map((name) => [name, type]))),
+    ),
+    ...['uint32', 'sint32', 'fixed64', 'float', 'double', 'bytes'].map((type) => {
+      const fields = names.map((name, i) => `${type} ${name} = ${i + 1};`)
+      return schemaOf('PROTOBUF', `syntax = "proto3"; message M { ${fields.join(' ')} }`)
+    }),
+  ]
+  for (const schema of schemas) await t.resolves(texts({ schema }, 20))
+  await t.resolves(texts(annotated('float', { iteration: { start: 2 ** 24 } }), 5))
+  await t.resolves(texts(annotated('double', { range: { min: 1e17, max: 1e18 } }), 300))
+})
+
 t.test('a random seed determines the records', async (t) => {
   const schema = avroRecord({
     id: 'string',
@@ -158,6 +177,7 @@ t.test('a wrong annotation is reported', async (t) => {
     ['string', { options: { file: 'words', encoding: 'json' } }, /from a file are not supported/],
     ['int', { iteration: { start: 1, step: 0 } }, /must lead from start to restart/],
     ['string', { regex: '(' }, /field a: the pattern \( is not supported/],
+    ['string', { regex: '[a-z]{3}', length: 10 }, /field a: no text was found/],
     ['string', { length: 2e9 }, /field a: its smallest value exceeds the limit/],
   ]
   for (const [type, properties, message] of cases)
