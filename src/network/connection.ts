@@ -11,7 +11,7 @@ import type { FrameListener } from './frame-listener.js'
 import { FrameError, FrameReader } from './frame-reader.js'
 import type { Peer } from './handler.js'
 import type { LargeRequestReader, LargeRequests } from './large-requests.js'
-import { type MalformedLog, mayLackSizePrefix } from './malformed-log.js'
+import { type MalformedLog, mayLackSizePrefix, type SuspectRequest } from './malformed-log.js'
 import type { RefusalCode } from './refusal-code.js'
 
 /** Time that a client gets to close its side after the server has ended the connection, in ms. */
@@ -52,6 +52,8 @@ export interface ConnectionOwner {
    * @param bytes the start of the invalid data, if any
    */
   refused(connection: Connection, reason: string, bytes?: Buffer, code?: RefusalCode): void
+  /** Reports the encoding mistake that has left a client's last request incomplete. */
+  reportIncomplete(peer: Peer, mistake: string): void
   /** Like {@link refused}, for a reason that has been logged. */
   reportRefusal(connection: Connection, reason: string, bytes?: Buffer, code?: RefusalCode): void
 }
@@ -277,7 +279,11 @@ export class Connection implements SocketListener, LargeRequestReader {
     owner.frameListener?.incomplete?.(peer, 'request', bytes, bytes.length)
     const level = owner.monotonicMs() - this.lastActiveMs >= WAITING_MS ? 'warn' : 'info'
     const event = 'Connection closed with an incomplete request'
-    owner.malformedLog.report(peer, { bytes, hasSize: true, event, level })
+    const onAnalyzed: SuspectRequest['onAnalyzed'] = (found) => {
+      // A client that is killed during a write also leaves an incomplete request.
+      if (found?.mistake) owner.reportIncomplete(peer, found.description)
+    }
+    owner.malformedLog.report(peer, { bytes, hasSize: true, event, level, onAnalyzed })
   }
 
   readonly #onFrame = (frame: Buffer): void => {

@@ -4,9 +4,9 @@ import type { Clock } from '../env/time/clock.js'
 import { apiName } from '../protocol/api-keys.js'
 import { readInt32 } from '../protocol/big-endian.js'
 import { errorName } from '../protocol/errors.js'
-import { MAX_ANALYZED_BYTES } from '../protocol/mistakes/mistake.js'
+import { type FrameDiagnosis, MAX_ANALYZED_BYTES } from '../protocol/mistakes/mistake.js'
 import { describeReason, type RejectionReason } from '../protocol/rejection.js'
-import type { Peer, Rejection, RequestContext } from './handler.js'
+import type { Peer, RequestContext } from './handler.js'
 
 const LIMITS = { periodMs: 10_000, maxMessages: 20 }
 /** Without a size prefix, a Produce request starts with its version, which reads as a size below this. */
@@ -37,8 +37,8 @@ export interface SuspectRequest {
   readonly event: string
   /** The log level if no mistake explains the bytes. */
   readonly level: 'warn' | 'info' | 'debug'
-  /** Receives the mistake. */
-  readonly rejection?: Rejection
+  /** Receives the result of the analysis, unless the rate limit skips it. */
+  readonly onAnalyzed?: (found: FrameDiagnosis | undefined) => void
 }
 
 /** Analyzes and logs malformed requests, and logs rejected ones, with a rate limit. The analysis loads on first use. */
@@ -63,7 +63,10 @@ export class MalformedLog {
       if (reason === undefined) continue
       if (reason.kind === 'malformed-batch') {
         const event = `Rejected a record batch: ${reason.violation}`
-        this.report(peer, { bytes: frame, hasSize: false, event, level: 'warn', rejection })
+        const onAnalyzed: SuspectRequest['onAnalyzed'] = (found) => {
+          rejection.mistake = found?.description
+        }
+        this.report(peer, { bytes: frame, hasSize: false, event, level: 'warn', onAnalyzed })
         continue
       }
       const allowed = this.#rejectionLimiter.next(() => `${clientId} ${topic} ${reason.kind}`)
@@ -78,7 +81,7 @@ export class MalformedLog {
 
   report(
     { connectionId, clientAddress }: Peer,
-    { bytes, hasSize, event, level, rejection }: SuspectRequest,
+    { bytes, hasSize, event, level, onAnalyzed }: SuspectRequest,
   ): void {
     const { length } = bytes
     // A retry differs only in its correlation id.
@@ -93,7 +96,7 @@ export class MalformedLog {
       // Offsets count from the size prefix, as on the wire.
       const found = diagnoseFrame(copy, { hasSize, length, offset: hasSize ? 0 : 4 })
       const mistake = found?.mistake?.kind
-      if (rejection) rejection.mistake = found?.description
+      onAnalyzed?.(found)
       const isExplained = mistake !== undefined || (found?.candidates.length ?? 0) > 0
       const fields = { connectionId, reason: found?.description, mistake, ...others }
       // A valid request of a version that is not served also arrives here.

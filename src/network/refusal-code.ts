@@ -1,4 +1,4 @@
-/** The cause for which the broker has closed a connection. Other causes have only a message. */
+/** The cause for which a connection was closed. Other causes have only a message. */
 export type RefusalCode =
   | 'tls-not-enabled'
   | 'tls-required'
@@ -6,5 +6,6 @@ export type RefusalCode =
   | 'tls-handshake-abandoned'
   | 'sasl-required'
   | 'authentication-failed'
+  | 'incomplete-request'
   | 'unsupported-version'
   | 'unacknowledged-write'

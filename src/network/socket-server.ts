@@ -257,6 +257,10 @@ export class SocketServer implements ConnectionOwner {
     this.#options.observer?.refused(peer, reason, code)
   }
 
+  reportIncomplete(peer: Peer, mistake: string): void {
+    this.#options.observer?.refused(peer, mistake, 'incomplete-request')
+  }
+
   #accept(socket: NetworkSocket, listener: string): void {
     this.#limits = this.#options.limits()
     if (this.#isClosed) {

@@ -29,6 +29,7 @@ export type RejectionReason =
   | { readonly kind: 'missing-transactional-flag' }
   | { readonly kind: 'missing-transactional-id' }
   | { readonly kind: 'partition-not-in-transaction' }
+  | { readonly kind: 'empty-protocol' }
 
 export function describeReason(reason: RejectionReason): string {
   switch (reason.kind) {
@@ -58,6 +59,8 @@ export function describeReason(reason: RejectionReason): string {
       return 'a batch is transactional, but the request has no transactional id'
     case 'partition-not-in-transaction':
       return 'the partition is not part of an ongoing transaction of the producer'
+    case 'empty-protocol':
+      return 'the protocol type or the list of protocols is empty'
   }
 }
 

@@ -1,6 +1,8 @@
 import { type JoinResponse, joinError } from '../../coordinator/group/classic/responses.js'
 import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.js'
-import { type Handler, handler, type RequestContext } from '../../network/handler.js'
+import { addRejection, type Handler, handler, type RequestContext } from '../../network/handler.js'
+import { ErrorCode } from '../../protocol/errors.js'
+import { RejectionError } from '../../protocol/rejection.js'
 import { JoinGroupRequest, JoinGroupResponse } from '../../protocol/schema/join-group.js'
 import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.js'
 import { requireGroup } from '../groups/group-access.js'
@@ -21,7 +23,11 @@ export const joinGroup = ({
       requireGroup(authorizer, context, AclOperation.READ, request.groupId)
       const mayDescribe = (topic: string) =>
         authorizer.isAllowed(context, AclOperation.DESCRIBE, ResourceType.TOPIC, topic)
-      return forVersion(context, await groups.joinGroup(context, request, mayDescribe))
+      const response = await groups.joinGroup(context, request, mayDescribe)
+      const isEmpty = request.protocolType === '' || request.protocols.length === 0
+      if (isEmpty && response.errorCode === ErrorCode.INCONSISTENT_GROUP_PROTOCOL)
+        addRejection(context, new RejectionError(response.errorCode, { kind: 'empty-protocol' }))
+      return forVersion(context, response)
     },
     refuse: (_, { code }, context) => forVersion(context, joinError(code)),
   })

@@ -22,6 +22,7 @@ import type { MetadataResponse } from '../../protocol/schema/metadata.js'
 import type { ProduceRequest, ProduceResponse } from '../../protocol/schema/produce.js'
 import type { ShareFetchResponse } from '../../protocol/schema/share-fetch.js'
 import { partitionName } from '../../protocol/topic-partition.js'
+import { isBrokerClientId } from '../../traffic/capture/inter-broker.js'
 import { bounded, evictOldest } from './bounds.js'
 import { ConnectionHistory } from './connection-history.js'
 import { DiscardedWrites } from './discarded-writes.js'
@@ -300,5 +301,7 @@ function addFetch(
   request: FetchRequest,
   response: FetchResponse,
 ): boolean {
-  return fetchingReplica(request) >= 0 || !connection.addFetch(request, response)
+  if (fetchingReplica(request) < 0) return !connection.addFetch(request, response)
+  // A consumer can send a replica id by mistake.
+  return isBrokerClientId(connection.clientId) || !hasError(response)
 }

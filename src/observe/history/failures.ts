@@ -2,12 +2,14 @@ import type { Rejection, RequestContext } from '../../network/handler.js'
 import type { RefusalCode } from '../../network/refusal-code.js'
 import { type ApiName, apiName } from '../../protocol/api-keys.js'
 import { type ErrorName, errorName } from '../../protocol/errors.js'
+import { fetchingReplica } from '../../protocol/fetch-replica.js'
 import {
   HEADER_SIZE,
   producerEpoch,
   producerId,
   recordsCount,
 } from '../../protocol/records/batch.js'
+import type { FetchRequest } from '../../protocol/schema/fetch.js'
 import type { ProduceRequest } from '../../protocol/schema/produce.js'
 import { isExpectedError } from '../../traffic/routine.js'
 import { bounded, evictOldest } from './bounds.js'
@@ -233,6 +235,8 @@ const optional = (text: string | null | undefined): string | undefined =>
 
 function detailOf(api: ApiName, error: ErrorName, part: Fields): string | null | undefined {
   if (APIS_WITH_SAFE_MESSAGES.has(api)) return part.errorMessage
+  const replica = api === 'Fetch' ? fetchingReplica(part as FetchRequest) : -1
+  if (replica >= 0) return `it fetched as replica ${replica}, but a consumer's replica id is -1`
   if (error === 'UNSUPPORTED_SASL_MECHANISM')
     return `the listener enables ${part.mechanisms?.join(', ')}`
   if (error === 'INVALID_SESSION_TIMEOUT') return `it requested ${part.sessionTimeoutMs} ms`

@@ -2,10 +2,13 @@
 
 import t, { type Test } from 'tap'
 import type { BrokerOptions } from '../../../src/index.js'
+import { ApiKey } from '../../../src/protocol/api-keys.js'
+import { ErrorCode } from '../../../src/protocol/errors.js'
 import { setBaseOffset, updateChecksum } from '../../../src/protocol/records/batch.js'
 import { buildBatch } from '../../../src/protocol/records/builder.js'
 import { assertMatch } from '../../support/assert-match.js'
 import { Fixture } from '../../support/broker-fixture.js'
+import { RawClient, requestFrame } from '../../support/network/server-fixture.js'
 import { diagnoseLater } from '../../support/problems.js'
 import { until } from '../../support/until.js'
 
@@ -224,6 +227,60 @@ t.test('each topic of a request has its own reason', async (t) => {
     { name: 'orders', cause: /^The batch violates/ },
     { name: 'users', cause: /^A compacted topic/ },
   ])
+})
+
+t.test('a join without a protocol type is not a conflict of assignors', async (t) => {
+  const { broker, client } = await setUp(t)
+  await until(
+    async () => !(await client.request('FindCoordinator', 1, { key: 'g', keyType: 0 })).errorCode,
+  )
+  const protocols = [{ name: 'range', metadata: Buffer.alloc(0) }]
+  const request = {
+    groupId: 'g',
+    sessionTimeoutMs: 10_000,
+    memberId: '',
+    protocolType: '',
+    protocols,
+  }
+  await until(
+    async () =>
+      (await client.request('JoinGroup', 2, request)).errorCode ===
+      ErrorCode.INCONSISTENT_GROUP_PROTOCOL,
+  )
+  assertMatch(t, (await diagnoseLater(broker, 6000)).problems, [
+    { title: 'Member has no protocol', remedy: /protocol type `consumer`/ },
+  ])
+})
+
+t.test("a consumer's fetch with a replica id is a listed failure", async (t) => {
+  const { broker, client } = await setUp(t)
+  const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1000 }]
+  const topics = [{ topic: 'orders', partitions }]
+  await client.request('Fetch', 10, { replicaId: 7, maxWaitMs: 0, minBytes: 0, topics })
+  assertMatch(t, (await diagnoseLater(broker, 6000)).recentFailures, [
+    { api: 'Fetch', detail: /fetched as replica 7/ },
+  ])
+})
+
+t.test('a size that includes itself is a problem, and a truncated write is not', async (t) => {
+  for (const [isMistake, titles] of [
+    [true, ['Request is not valid']],
+    [false, []],
+  ] as const) {
+    const { broker, logged } = await setUp(t)
+    const client = await RawClient.connect(Number(broker.bootstrapServers.split(':')[1]))
+    const frame = requestFrame(ApiKey.Metadata, 1, 1, { topics: [{ name: 'orders' }] })
+    if (isMistake) frame.writeInt32BE(frame.length)
+    client.send(isMistake ? frame : frame.subarray(0, -3))
+    client.socket.end()
+    await until(() => logged.some((line) => /incomplete request/.test(line)), 'the analysis')
+    const { problems } = await diagnoseLater(broker, 6000)
+    t.strictSame(
+      problems.map(({ title }) => title),
+      titles,
+    )
+    if (isMistake) t.match(problems[0]!.findings[0]!.text, /^An incomplete .*size includes itself/)
+  }
 })
 
 t.test('an accepted write has no reason', async (t) => {

@@ -108,8 +108,9 @@ function recordsOf(client: ObservedClient, context: ActivityContext): number | n
 /** Omits the errors from which clients routinely recover. */
 function failureClause(run: ClientRun, { evidence: { history } }: ActivityContext): Clause {
   const texts = history.failures.flatMap(
-    ({ connection, api, error, topic, isResolved, detail }) => {
+    ({ connection, api, error, topic, isResolved, detail, refusal }) => {
       if (!run.connections.has(connection) || error === 'OFFSET_OUT_OF_RANGE') return []
+      if (refusal === 'incomplete-request') return 'its last request was incomplete'
       if (error === undefined)
         return `the broker closed its connection${detail ? ` (${detail})` : ''}`
       if (isResolved && isTransient(error)) return []

@@ -45,6 +45,7 @@ export const isAdminApi = (api = ''): boolean =>
 /** Returns the rule of a failure, or undefined if a correct client can cause it on purpose. */
 export function ruleOf({ api, error, refusal }: FailureEvent): RuleName | undefined {
   if (refusal === 'tls-handshake-abandoned') return 'tls-handshake-failed'
+  if (refusal === 'incomplete-request') return 'invalid-request'
   // The other codes have rules of the same name.
   if (refusal !== undefined) return refusal
   if (error === undefined) return api ? 'failed-request' : 'invalid-request'

@@ -233,10 +233,12 @@ function describe(failure: Failure, evidence: Evidence): string {
   const resource = resourceOf(failure, evidence)
   const detail = detailOf(failure)
   const client = `client ${clientName(connection)}${resource ? ` for ${resource}` : ''}`
+  const closing =
+    failure.refusal === 'incomplete-request'
+      ? 'An incomplete request ended the connection'
+      : 'The broker closed the connection'
   const event =
-    error === undefined
-      ? `The broker closed the connection of ${client}`
-      : `${api} from ${client} failed with ${error}`
+    error === undefined ? `${closing} of ${client}` : `${api} from ${client} failed with ${error}`
   const when = `${count > 1 ? `${count} times, last ` : ''}${ago(evidence, lastMs)}`
   return `${event} (${when})${detail ? `: ${detail}` : ''}.`
 }

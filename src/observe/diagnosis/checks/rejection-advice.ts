@@ -69,6 +69,11 @@ const ADVICE: { readonly [Kind in RejectionReason['kind']]?: Advice } = {
       'Kafka returns an authorization error for a transactional batch without a transactional id.',
     remedy: 'Set `transactionalId` in the Produce request. No ACL is involved.',
   },
+  'empty-protocol': {
+    title: 'Member has no protocol',
+    cause: 'A JoinGroup request needs a protocol type and at least one protocol.',
+    remedy: 'For a consumer, send the protocol type `consumer` and an assignor such as `range`.',
+  },
   'partition-not-in-transaction': {
     cause: 'The partition has not been added to the transaction, or the transaction has ended.',
     remedy:

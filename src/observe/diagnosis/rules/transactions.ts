@@ -5,9 +5,9 @@ export const TRANSACTION_RULES = {
     tone: 'bad',
     title: 'Producer was fenced',
     cause:
-      'The request does not have the current epoch of its producer. The epoch changes when another producer starts with the same `transactional.id`, and when a transaction exceeds `transaction.timeout.ms`.',
+      'The request does not have the current epoch of its producer. Usual causes: another producer has started with the same `transactional.id`; a transaction has exceeded `transaction.timeout.ms`; or the client has sent an epoch that it never received.',
     remedy: ({ setting }) =>
-      `Give each running producer its own ${setting('transactional.id')}, and commit within ${setting('transaction.timeout.ms')} or raise it. Recreate a fenced producer.`,
+      `Give each running producer its own ${setting('transactional.id')}, and commit within ${setting('transaction.timeout.ms')} or raise it. Recreate a fenced producer. In a client of your own, send the epoch of the latest InitProducerId or EndTxn response.`,
     absorbs: ['failed-request'],
   },
   'transaction-timed-out': {
