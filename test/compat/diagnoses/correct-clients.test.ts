@@ -107,6 +107,7 @@ const examples = new Map<RuleName, string>()
 
 const isWrong = ({ rule, tone, text }: Finding): boolean =>
   ACCUSATION.test(text) ||
+  rule === 'write-not-repeated' ||
   (tone !== 'info' && !BROKER_RULES.includes(rule)) ||
   (UNTRUE_FOR_INPUTS.includes(rule) && /`(orders|ledger)-/.test(text))
 

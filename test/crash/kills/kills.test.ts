@@ -1,9 +1,10 @@
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import t, { type Test } from 'tap'
 import { ConfigResourceType } from '../../../src/metadata/config/resource.js'
+import type { Diagnosis } from '../../../src/observe/diagnosis/report/diagnose.js'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { ErrorCode } from '../../../src/protocol/errors.js'
 import { Cluster, type Node } from '../../support/chaos/cluster.js'
@@ -20,6 +21,7 @@ const SEED = Number(process.env.SOAK_KILLS_SEED ?? 1)
 const RECOVERY_TIMEOUT_MS = 120_000
 /** The number of nodes that a round kills is drawn from this list. */
 const VICTIM_COUNTS = [1, 1, 1, 1, 1, 1, 2, 3]
+const LOSS_RULES = ['discarded-write', 'write-not-repeated']
 const PROPERTIES = {
   'broker.heartbeat.interval.ms': 250,
   'broker.session.timeout.ms': 1500,
@@ -68,6 +70,7 @@ class KillSoak {
       await this.#setConfig('switched', 'cleanup.policy', round % 2 === 0 ? 'compact' : 'delete')
       kills += await this.#killAndRestart(KILLS - kills)
       await this.#waitForRecovery()
+      await this.#requireNoLostWrites()
     }
     await this.#setConfig('switched', 'cleanup.policy', 'compact')
     await this.#waitForCleanup(t)
@@ -165,6 +168,20 @@ class KillSoak {
       })
     }
     await this.#waitForCommits()
+  }
+
+  /** The producers avoid the bugs of kafkajs, so no node may report a lost write. */
+  async #requireNoLostWrites(): Promise<void> {
+    for (const { id, dataDirectory } of this.#cluster.nodes) {
+      const { problems, notes } = await this.#waitFor(`the diagnosis of node ${id}`, async () => {
+        const log = readFileSync(join(dataDirectory, '..', 'server.log'), 'utf8')
+        const origin = log.match(/http:\/\/[\w.]+:\d+/g)?.at(-1)
+        const response = await fetch(`${origin}/console/api/diagnosis`).catch(() => undefined)
+        return response?.ok ? ((await response.json()) as Diagnosis) : undefined
+      })
+      const lost = [...problems, ...notes].find(({ rule }) => LOSS_RULES.includes(rule))
+      if (lost !== undefined) throw new Error(`Node ${id} reports: ${lost.findings[0]!.text}`)
+    }
   }
 
   async #waitForCommits(): Promise<void> {
