@@ -5,7 +5,8 @@ import { schemaFields } from './field-types.js'
 import { InvalidValueError, type SchemaSerializer } from './schema-serializer.js'
 import { RowConverter } from './typed-cells.js'
 
-const CHUNKS_AHEAD = 1
+/** Enough to keep the workers busy while the next chunk is parsed. */
+const CHUNKS_AHEAD = 3
 
 /**
  * Serializes the JSON values of a source with a schema. Tombstones are unchanged.
@@ -32,8 +33,10 @@ export function serializedSource(
       const warnings = [...doubts]
       const warn = (warning: string): void => void warnings.push(warning)
       const texts = present.map(({ at, cells, record: { value } }) => {
-        if (!isUtf8(value!)) throw new TypeError(`${at}.value is binary data, not JSON`)
-        return cells ? rows.convert(at, cells(), warn) : value!.toString()
+        const text = cells ? rows.convert(at, cells(), warn) : value!.toString()
+        // Invalid UTF-8 is decoded to this character.
+        if (!text.includes('\ufffd') || isUtf8(value!)) return text
+        throw new TypeError(`${at}.value is binary data, not JSON`)
       })
       const values = await serializer
         .serialize(texts, (index, warning) => warn(`${present[index]!.at}: ${warning}`))

@@ -2,7 +2,7 @@ const INITIAL_BYTES = 256
 /** A varint carries seven bits per byte. */
 const MAX_LONG_BYTES = 10
 /** Up to this length, copying ASCII in a loop is faster than a call to Node's encoder. */
-const SHORT_ASCII = /^[ -~]{0,64}$/
+const MAX_SHORT_LENGTH = 64
 
 /** Writes the primitives of Avro's binary encoding. The methods return true, for chains of conditions. */
 export class BinaryWriter {
@@ -43,11 +43,23 @@ export class BinaryWriter {
 
   /** Returns false for an unpaired surrogate, which UTF-8 cannot represent. */
   string(text: string): boolean {
-    if (!SHORT_ASCII.test(text)) return !/\p{Cs}/u.test(text) && this.sized(Buffer.from(text))
+    if (text.length <= MAX_SHORT_LENGTH && this.#ascii(text)) return true
+    return !/\p{Cs}/u.test(text) && this.sized(Buffer.from(text))
+  }
+
+  /** Writes nothing and returns false, unless the text is ASCII. */
+  #ascii(text: string): boolean {
+    const start = this.length
     this.long(text.length)
     const buffer = this.#reserve(text.length)
-    for (let i = 0; i < text.length; i++) buffer[this.length++] = text.charCodeAt(i)
-    return true
+    let bits = 0
+    for (let i = 0; i < text.length; i++) {
+      const code = text.charCodeAt(i)
+      bits |= code
+      buffer[this.length + i] = code
+    }
+    this.length = bits < 0x80 ? this.length + text.length : start
+    return bits < 0x80
   }
 
   sized(bytes: Buffer): true {

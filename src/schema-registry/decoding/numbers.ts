@@ -19,6 +19,7 @@ export function nearestFloat({ text }: JsonNumber, type: 'float' | 'double'): nu
   const double = Number(text)
   const rounded = type === 'float' ? Math.fround(double) : double
   if (!Number.isFinite(rounded) || (rounded === 0 && decimal(text).digits !== 0n)) return undefined
+  if (Number.isSafeInteger(rounded) && rounded === double) return double
   const isChanged = /^-?\d+$/.test(text) && BigInt(rounded) !== BigInt(text) && !fits(text, type)
   return isChanged ? undefined : double
 }

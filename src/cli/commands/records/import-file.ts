@@ -4,6 +4,7 @@ import type { KafkaOperations } from '../../../operations/kafka-operations.js'
 import type { FileContent } from '../../../record-io/read/file-content.js'
 import { type FileOptions, recordFile } from '../../../record-io/read/record-file.js'
 import { partitionedByKey, type RecordSource } from '../../../record-io/read/record-source.js'
+import { retained } from '../../../record-io/read/retained-source.js'
 import { checkRowOptions, flagOf, ROW_OPTIONS } from '../../../record-io/read/row-options.js'
 import { mergedByTime } from '../../../record-io/replay/merge-partitions.js'
 import { withoutWaiting } from '../../../record-io/replay/pacer.js'
@@ -145,7 +146,7 @@ async function checkFile(context: ImportContext): Promise<CheckedFile> {
     const read = recordFile(content, file, () => topic, { ...options, ...more })
     const ordered = isPaced ? mergedByTime(read, context.spool) : read
     const rows = call.has('partition-by-key') ? partitionedByKey(ordered) : ordered
-    return serializer ? serializedSource(rows, serializer) : rows
+    return serializer ? retained(serializedSource(rows, serializer)) : rows
   }
   const source = open({ onLayout })
   const editor = new ValueEditor(store.formats, serializer)
