@@ -43,7 +43,10 @@ export function retained(source: RecordSource, maxBytes = MAX_BYTES): RecordSour
 }
 
 const isPackable = ({ at, topic, record }: SourceRecord, expectedTopic: string): boolean =>
-  record.headers.length === 0 && !record.isCompressed && topic === expectedTopic && !at.includes('\0')
+  record.headers.length === 0 &&
+  !record.isCompressed &&
+  topic === expectedTopic &&
+  !at.includes('\0')
 
 function pack(chunk: readonly SourceRecord[]): PackedChunk {
   const numbers = new Float64Array(NUMBERS_PER_RECORD * chunk.length)
