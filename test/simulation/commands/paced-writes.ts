@@ -142,6 +142,8 @@ export async function simulatePacedWrite(cluster: CommandCluster): Promise<strin
   const isEndless = !Number.isFinite(input.count)
   if (isEndless || cluster.chance(0.2)) interruptLater(run)
   const first = await run.start(input.args, input.stdin)
+  // Virtual time jumps to the next timer whenever the command yields to the event loop.
+  while (!isDisturbed && first.exitCode === undefined) await cluster.sleep(LATENCY_MS / 5)
   await run.finish()
   const result = /^\w+ (\d+) to target$/.exec(first.stdout.trim())
   run.checkMessages(first, result && isEndless ? [INTERRUPTED] : [0])

@@ -1,7 +1,9 @@
 import t from 'tap'
 import { selectSeeds } from '../../support/seed-ranges.js'
 import { ciOrSoak } from '../../support/soak.js'
+import { CommandCluster } from './cluster.js'
 import { HARMLESS, OUTAGES, READ_FAULTS, TOPIC_CHANGES, WRITE_FAULTS } from './disturbances.js'
+import { simulatePacedWrite } from './paced-writes.js'
 import { simulateCommand } from './simulation.js'
 
 const { source, ranges } = selectSeeds({
@@ -55,3 +57,7 @@ const FORMER_VARIED_FAILURES = {
 for (const [name, seed] of Object.entries(FORMER_VARIED_FAILURES)) {
   t.test(name, (t) => t.resolves(simulateCommand(seed)))
 }
+
+t.test('a broker pauses while generate looks for a subject', (t) =>
+  t.resolves(CommandCluster.run(1012, simulatePacedWrite)),
+)

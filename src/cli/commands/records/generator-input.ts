@@ -7,12 +7,13 @@ import { UNREGISTERED_ID } from '../../../schema-registry/decoding/framing.js'
 import { schemaTypeOfFile } from '../../../schema-registry/file-type.js'
 import type { SubjectSchema } from '../../../schema-registry/model.js'
 import { importsOf } from '../../../schema-registry/schema-imports.js'
+import { SCHEMAS_TOPIC } from '../../../schema-registry/schemas-log.js'
+import { withAdvice } from '../../../util/error-message.js'
 import { samsaCommand } from '../../../util/shell-quote.js'
 import { textOf } from '../../../util/text.js'
 import type { CommandContext } from '../../context/command.js'
 import { readSchemaFile, type SchemaStore } from '../../context/schema-store.js'
 import { UsageError } from '../../parsing/usage.js'
-import { subjectsOf } from './subject-warning.js'
 
 const SCHEMA_OPTIONS = ['schema', 'value-subject', 'value-version', 'value-message']
 const MAX_TEMPLATE_BYTES = 16 * 2 ** 20
@@ -65,7 +66,7 @@ export async function valueSchemaOf(
   const file = call.value('schema')
   if (file !== undefined) return fileSchema(call, store, file, subject)
   const isImplied = !SCHEMA_OPTIONS.some((name) => call.has(name))
-  if (isImplied && !(await subjectsOf(call)).includes(subject)) {
+  if (isImplied && !(await hasSubject(call, store, subject))) {
     if (call.has('template')) return undefined
     throw new Error(
       `there is no subject ${subject} to generate values from: add --template FILE, --schema FILE or --value-subject SUBJECT, or name another registry with --schema-registry URL`,
@@ -78,6 +79,24 @@ export async function valueSchemaOf(
   }
   const serializer = await schemaSerializer(store.schemas, store.formats, choice)
   return { subject, description: `version ${serializer.schema.version} of ${subject}`, serializer }
+}
+
+async function hasSubject(
+  call: CommandContext,
+  { schemas }: SchemaStore,
+  subject: string,
+): Promise<boolean> {
+  if (!call.has('schema-registry')) {
+    const { brokers } = await call.kafka()
+    const topics = await brokers.withFailover(() => brokers.topics())
+    if (!topics.some(({ name }) => name === SCHEMAS_TOPIC)) return false
+  }
+  try {
+    return (await schemas.subjects({})).includes(subject)
+  } catch (error) {
+    if (!call.has('template') || call.has('schema-registry')) throw error
+    throw withAdvice(error as Error, 'To write the template as plain JSON, add --skip-schemas')
+  }
 }
 
 async function fileSchema(

@@ -26,8 +26,7 @@ export async function plainValueWarnings(
   ]
 }
 
-/** Lists the subjects. A cluster without a `_schemas` topic has none. */
-export async function subjectsOf(call: CommandContext): Promise<readonly string[]> {
+async function subjectsOf(call: CommandContext): Promise<readonly string[]> {
   if (!call.has('schema-registry')) {
     // A Kafka connection would appear in the journal of a test broker, and trigger its faults.
     if (!('brokers' in (await call.operations()))) return call.api.subjects()
