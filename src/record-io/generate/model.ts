@@ -33,8 +33,8 @@ export interface RecordGenerator {
   /** The annotations that have no effect. */
   readonly warnings: readonly string[]
   /**
-   * Starts at the first record. Each call of the result returns the next record, whose value is JSON text.
-   * Its argument is the current time for that record.
+   * Starts at the first record. Each call of the result returns the next record, whose value is JSON text,
+   * or plain text if it is a string without a schema. Its argument is the current time for that record.
    */
   start(topic: string): (nowMs: number) => SourceRecord
 }

@@ -8,7 +8,11 @@ import { compileShape, TRIAL_TIME_MS } from './values/compiler.js'
 import { Sequence } from './values/sequence.js'
 import type { Shape } from './values/shape.js'
 
-type SchemaReader = (schema: GeneratorSchema, warn: (warning: string) => void) => Shape
+type SchemaReader = (
+  schema: GeneratorSchema,
+  warn: (warning: string) => void,
+  hasTemplate: boolean,
+) => Shape
 
 const DEFAULT_TIMEOUT_MS = 20_000
 
@@ -41,7 +45,11 @@ export async function createGenerator(options: GeneratorOptions): Promise<Record
 function compile(options: GeneratorOptions, read: SchemaReader | undefined): RecordGenerator {
   const { schema, randomSeed, fillsOptionalFields } = options
   const warnings = new Set<string>()
-  const schemaShape = read?.(schema!, (warning) => warnings.add(warning))
+  const schemaShape = read?.(
+    schema!,
+    (warning) => warnings.add(warning),
+    options.template !== undefined,
+  )
   const generate = compileShape(recordShape(schemaShape, options))
   const start: RecordGenerator['start'] = (topic) => {
     const sequence = new Sequence(randomSeed, fillsOptionalFields ? 0 : undefined)
@@ -49,7 +57,13 @@ function compile(options: GeneratorOptions, read: SchemaReader | undefined): Rec
     return (nowMs) => {
       sequence.startRecord(Math.floor(nowMs))
       const at = `record ${sequence.index + 1}: the event`
-      return { at, topic, record: events.record(at, generate(sequence)) }
+      const value = generate(sequence)
+      const isText = schema === undefined && typeof value === 'string'
+      return {
+        at,
+        topic,
+        record: events.record(at, value, isText ? Buffer.from(value) : undefined),
+      }
     }
   }
   // The first record shows a wrong key field or placeholder.

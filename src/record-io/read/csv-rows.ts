@@ -142,7 +142,9 @@ function eventParser(header: Row, topic: string, options: TableLayout): RowParse
     timestampField: options.timestampField && columnFor(options.timestampField),
   })
   const named = [...names.keys()].filter((i) => names[i] !== '')
-  const unnamed = [...names.keys()].filter((i) => i > 0 && names[i] === '')
+  // An empty name in the option `columns` skips a column.
+  const firstChecked = Array.isArray(options.columns) ? options.columns.length : 1
+  const unnamed = [...names.keys()].filter((i) => i >= firstChecked && names[i] === '')
   const plain = rowFormat(names, named)
   // pandas and R write row labels in an unnamed first column.
   const labelled = names[0] === '' ? rowFormat(names, [0, ...named]) : plain

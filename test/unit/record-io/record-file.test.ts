@@ -17,6 +17,12 @@ t.test('an event keeps its spaces, unless the header row is padded', async (t) =
   t.strictSame(await values('key,value\nx, y\n'), ['y'])
 })
 
+t.test('the option columns renames columns, and skips those with an empty name', async (t) => {
+  const options = { columns: 'id,,fare,', firstRow: 'header' }
+  t.strictSame(await values('ID,A,Fare,B\n1,x,5,y\n', options), ['{"id":"1","fare":"5"}'])
+  await t.rejects(values('id,,fare\n1,x,5\n'), /has data in unnamed column 2/)
+})
+
 t.test('a negative timestamp is rejected with the reason', async (t) => {
   await t.rejects(values('a,at\nx,-5\n', { timestampField: 'at' }), /cannot be negative/)
 })

@@ -3,6 +3,7 @@
  * `not` and `oneOf`, the registry's validator checks each value.
  */
 import { Documents } from '../../../schema-registry/json/documents.js'
+import { IN_PLACE } from '../../../schema-registry/json/keywords.js'
 import type { Schema } from '../../../schema-registry/json/schema.js'
 import * as types from '../../../schema-registry/json/types.js'
 import { Validator } from '../../../schema-registry/json/validate.js'
@@ -42,9 +43,31 @@ const TYPE_KEYWORDS: readonly (readonly [number, RegExp])[] = [
   [types.NUMBER, /imum$|^multipleOf$/],
 ]
 
-/** @throws SyntaxError if the schema is invalid */
-export function jsonSchemaShape({ source }: GeneratorSchema): Shape {
-  return new JsonSchemaConverter().convert([new Documents(source).main])
+/** A schema has one of these at its root, unless it is very unusual. */
+const ROOT_KEYWORDS = [...IN_PLACE, 'type', 'properties', 'enum', 'const']
+
+/** @throws SyntaxError if the schema is invalid, or TypeError if it does not describe values */
+export function jsonSchemaShape(
+  { source }: GeneratorSchema,
+  _: unknown,
+  hasTemplate: boolean,
+): Shape {
+  const { main } = new Documents(source)
+  // Any JSON object is a valid schema, so a template or a sample record would give meaningless values.
+  const keywords = [...main.keywords]
+  if (keywords.length > 0 && !keywords.some((keyword) => ROOT_KEYWORDS.includes(keyword))) {
+    if (/\{\{\s*[\w.]+/.test(source.schema) && !keywords.includes('$schema')) {
+      throw new TypeError(
+        'the JSON Schema has placeholders and no type, so it is a template: pass it as the template instead',
+      )
+    }
+    if (!hasTemplate && typesOfKeywords(keywords) === 0) {
+      throw new TypeError(
+        'the JSON Schema has no type or properties, so it describes no values: add them, or use a template',
+      )
+    }
+  }
+  return new JsonSchemaConverter().convert([main])
 }
 
 class JsonSchemaConverter {
@@ -147,11 +170,14 @@ function listedShape(values: readonly Json[], check: (value: Json) => string | u
 
 function suggestedTypes(all: readonly Schema[]): number {
   const keywords = all.flatMap((schema) => [...schema.keywords])
+  return typesOfKeywords(keywords) || (keywords.includes('not') ? types.ANY : types.STRING)
+}
+
+function typesOfKeywords(keywords: readonly string[]): number {
   const suggested = TYPE_KEYWORDS.filter(([, pattern]) =>
     keywords.some((each) => pattern.test(each)),
   )
-  if (suggested.length > 0) return suggested.reduce((bits, [type]) => bits | type, 0)
-  return keywords.includes('not') ? types.ANY : types.STRING
+  return suggested.reduce((bits, [type]) => bits | type, 0)
 }
 
 function checkOf(all: readonly Schema[]): (value: Json) => string | undefined {

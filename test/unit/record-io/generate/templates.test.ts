@@ -16,6 +16,22 @@ t.test('a whole placeholder keeps its type, and other text stays unchanged', asy
   )
 })
 
+t.test('a template that is one string gives plain text, unless it has a schema', async (t) => {
+  const template = '"{{counter}} \\"GET\\""'
+  t.strictSame(await texts({ template }, 1), ['1 "GET"'])
+  t.strictSame(await values({ template, schema: schemaOf('AVRO', '"string"') }, 1), ['1 "GET"'])
+})
+
+t.test('a template or a sample record is not a JSON Schema', async (t) => {
+  const template = schemaOf('JSON', { id: '{{counter}}', items: [{ sku: 'a' }] })
+  await t.rejects(texts({ schema: template }, 1), /so it is a template/)
+  const sample = schemaOf('JSON', { currency: 'EUR' })
+  await t.rejects(texts({ schema: sample }, 1), /describes no values/)
+  t.strictSame(await texts({ schema: sample, ...field(1) }, 1), ['{"a":1}'])
+  const described = schemaOf('JSON', { description: 'Like {{name}}', const: 1 })
+  t.strictSame(await texts({ schema: described }, 1), ['1'])
+})
+
 t.test('arguments', async (t) => {
   t.strictSame(distinct(await column('{{number.int({"max": 2})}}', 50)), [0, 1, 2])
   t.strictSame(distinct(await column('{{helpers.arrayElement([true, false])}}', 50)), [false, true])
