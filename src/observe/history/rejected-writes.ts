@@ -1,4 +1,4 @@
-import { ErrorCode, isRetriableCode, KafkaError } from '../../protocol/errors.js'
+import { isRetriableCode, KafkaError } from '../../protocol/errors.js'
 import { MAGIC_V2, magic, nextBatch, recordsCount } from '../../protocol/records/batch.js'
 import { crc32c } from '../../protocol/records/crc32c.js'
 import { contentBytes, type LogRecord, recordsOf } from '../../protocol/records/record.js'
@@ -12,11 +12,6 @@ const MAX_FINGERPRINTS = 100
 /** The limits for one request. Its further batches are not recorded. */
 const MAX_BATCHES = 20
 const MAX_BYTES = 1024 * 1024
-/** After these errors, the leader has the records. */
-const AFTER_APPEND: readonly number[] = [
-  ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
-  ErrorCode.REQUEST_TIMED_OUT,
-]
 
 /** A partition's part of a Produce request that has failed. The topic is a name or an id. */
 export interface RejectedBatch extends TopicPartition {
@@ -65,9 +60,7 @@ export class RejectedWrites {
     transactionalId: string | null,
     batches: readonly RejectedBatch[],
   ): void {
-    const retriable = batches.filter(
-      ({ errorCode }) => isRetriableCode(errorCode) && !AFTER_APPEND.includes(errorCode),
-    )
+    const retriable = batches.filter(({ errorCode }) => isRetriableCode(errorCode))
     let bytes = 0
     for (const { topic, partition, errorCode, batch } of retriable.slice(0, MAX_BATCHES)) {
       const records = firstRecords(batch)

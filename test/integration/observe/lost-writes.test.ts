@@ -3,6 +3,7 @@
 
 import t, { type Test } from 'tap'
 import { seededRandom } from '../../../src/env/random.js'
+import { systemClock } from '../../../src/env/time/clock.js'
 import { isOpen } from '../../../src/observe/diagnosis/evidence/history-view.js'
 import type { Problem } from '../../../src/observe/diagnosis/report/problems.js'
 import { buildBatch } from '../../../src/protocol/records/builder.js'
@@ -31,6 +32,12 @@ interface Write {
 function recordOf(text: string) {
   const [key, value] = text.split(':').map((each) => (each === '-' ? null : Buffer.from(each)))
   return { key: key!, value: value! }
+}
+
+/** The history cannot order the events of one millisecond. */
+async function nextMillisecond(): Promise<void> {
+  const nowMs = systemClock.monotonicMs()
+  await until(() => systemClock.monotonicMs() > nowMs)
 }
 
 async function setUp(t: Test) {
@@ -133,13 +140,14 @@ t.test('a rejected write is a note from the end of its retries until it is repea
   const { broker, write, reject, find } = await setUp(t)
   await write(['a:secret'], { timestamp: Date.now() - 1000 })
   const startMs = performance.now()
-  await reject(['a:secret', 'b:2', 'c:3'])
+  await reject(['a:secret', 'b:2'])
+  await reject(['a:secret', 'b:2'])
   await reject(['a:secret', 'b:2', 'c:3'])
   const sinceRejectionMs = performance.now() - startMs
   t.strictSame(await find('write-not-repeated', -sinceRejectionMs), [], 'it may still retry')
   await write(['b:2'])
   const notes = await find('write-not-repeated', QUIET_MS)
-  const text = /client shop .* NOT_LEADER_OR_FOLLOWER .* 3 records for `orders-0`.* 2 of them/
+  const text = /client shop .* NOT_LEADER_OR_FOLLOWER .* not received 2 records for `orders-0`/
   assertMatch(t, notes, [{ tone: 'info', name: 'orders', findings: [{ text }] }])
   t.notMatch(JSON.stringify(notes), /secret/)
   await write(['c:3', 'd:4', 'a:secret'], { partition: 1, compression: 1 })
@@ -149,9 +157,24 @@ t.test('a rejected write is a note from the end of its retries until it is repea
   t.strictSame(await find('write-not-repeated', QUIET_MS), [], 'a reset clears it')
 })
 
+t.test('one sentence counts all missing records of a client', async (t) => {
+  const { broker, write, reject, find } = await setUp(t)
+  for (let i = 0; i < 10; i++) await reject([`a:${i}`])
+  broker.faults.error('Produce', 'REQUEST_TIMED_OUT').once()
+  await write(['b:1'], { partition: 1 })
+  const text = /10 records for `orders-0` and 1 record for `orders-1`/
+  assertMatch(t, await find('write-not-repeated', QUIET_MS), [{ findings: [{ text }] }])
+})
+
 t.test('a rejected write is a note as soon as its client has disconnected', async (t) => {
-  const { fixture, broker, reject, find } = await setUp(t)
+  const { fixture, broker, write, reject, find } = await setUp(t)
   await reject(['a:1'])
+  // The rejected write's own connection is closed by the broker.
+  broker.faults.disconnect('Produce', 'after').once()
+  await write(['b:2'])
+  await until(() => !historyOf(broker).connections.some(isOpen))
+  await nextMillisecond()
+  await write(['c:3'])
   fixture.disconnect()
   await until(() => !historyOf(broker).connections.some(isOpen))
   t.equal((await find('write-not-repeated')).length, 1)
@@ -196,7 +219,9 @@ for (const ends of [[], ['commit'], ['abort', 'commit'], ['init', 'commit']]) {
     const inTransaction = () => ({ ...producer, transactionalId, transactional: true })
     await coordinator.request('FindCoordinator', 1, { key: transactionalId, keyType: 1 })
     await init()
+    await nextMillisecond()
     await reject(['lost:1'], { ...inTransaction(), baseSequence: 0 })
+    await nextMillisecond()
     for (const end of ends) {
       const options = { ...inTransaction(), baseSequence: 0, partition: 1 }
       await until(async () => (await write(['other:1'], options)).errorCode === 0)

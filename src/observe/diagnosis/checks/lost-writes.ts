@@ -3,6 +3,7 @@
 import { TRANSACTION_STATE_TOPIC } from '../../../coordinator/transaction/transaction-config.js'
 import { ApiKey } from '../../../protocol/api-keys.js'
 import { errorName } from '../../../protocol/errors.js'
+import type { TopicPartition } from '../../../protocol/topic-partition.js'
 import { counted, listed } from '../../../util/format.js'
 import { groupBy } from '../../../util/group-by.js'
 import type { ConnectionHistory } from '../../history/connection-history.js'
@@ -11,13 +12,29 @@ import type { RejectedWrite } from '../../history/rejected-writes.js'
 import { ago, type Evidence, PROBLEM_MS } from '../evidence/evidence.js'
 import { clientName, isOpen } from '../evidence/history-view.js'
 import { libraryOf } from '../evidence/libraries.js'
-import { RecentRecords } from '../evidence/recent-records.js'
+import { RecentRecords, type Timestamps } from '../evidence/recent-records.js'
 import { about, finding, type SubjectFinding } from '../rules/finding.js'
 import type { RuleName } from '../rules/rules.js'
 import { COMMAND_CLIENT_ID } from './failure-recovery.js'
 
 /** Time in ms without a rejection or a Metadata request after which a client has stopped retrying. */
 const QUIET_MS = 5000
+
+type MissingWrite = RejectedWrite & { readonly count: number }
+
+/** Lists the number of records for each partition. */
+function amountsText<T extends TopicPartition>(
+  writes: readonly T[],
+  countOf: (write: T) => number,
+  { history }: Evidence,
+): string {
+  const sorted = writes.toSorted((a, b) => a.partition - b.partition)
+  const amounts = [...groupBy(sorted, (each) => history.nameOf(each))].map(([place, own]) => {
+    const count = own.reduce((sum, each) => sum + countOf(each), 0)
+    return `${counted(count, 'record')} for \`${place}\``
+  })
+  return listed(amounts)
+}
 
 function aboutTopic(
   rule: RuleName,
@@ -37,11 +54,8 @@ export async function* discardedWrites(evidence: Evidence): AsyncIterable<Subjec
   const byWriter = groupBy(recent, ({ topic, connection }) => `${topic} ${clientName(connection)}`)
   for (const writes of byWriter.values()) {
     const { topic, connection, atMs } = writes[0]!
-    const amounts = [...groupBy(writes, (each) => history.nameOf(each))].map(([place, own]) => {
-      const count = own.reduce((sum, { records }) => sum + records, 0)
-      return `${counted(count, 'record')} for \`${place}\``
-    })
-    const text = `The broker acknowledged and discarded ${listed(amounts)} from client ${clientName(connection)} (last ${ago(evidence, atMs)}). The stored records with the same sequence numbers have other keys or values.`
+    const amounts = amountsText(writes, ({ records }) => records, evidence)
+    const text = `The broker acknowledged and discarded ${amounts} from client ${clientName(connection)} (last ${ago(evidence, atMs)}). The stored records with the same sequence numbers have other keys or values.`
     yield aboutTopic('discarded-write', topic, connection, text)
   }
 }
@@ -61,24 +75,40 @@ export async function* unrepeatedWrites(evidence: Evidence): AsyncIterable<Subje
     const oldest = Math.min(...writes.map(({ timestamp }) => timestamp))
     const stored = await recent.since(oldest, topics.get(topic) ?? [])
     if (stored === undefined) continue
-    for (const write of writes) {
-      const missing = write.fingerprints.filter(
-        (each) => (stored.get(each) ?? -Infinity) < write.timestamp,
-      )
-      write.isRepeated = missing.length === 0
-      if (write.isRepeated) continue
-      const text = describeUnrepeated(write, missing.length, evidence)
-      yield aboutTopic('write-not-repeated', topic, write.connection, text)
+    for (const own of groupBy(writes, ({ connection }) => clientName(connection)).values()) {
+      const missing = missingRecords(own, stored)
+      if (missing.length === 0) continue
+      const text = describeUnrepeated(missing, evidence)
+      yield aboutTopic('write-not-repeated', topic, missing[0]!.connection, text)
     }
   }
 }
 
-function describeUnrepeated(write: RejectedWrite, missing: number, evidence: Evidence): string {
-  const { connection, errorCode, records, fingerprints, transactionalId, atMs } = write
-  const bound = fingerprints.length < records ? 'at least ' : ''
-  const rest = records === 1 ? 'it' : `${bound}${missing} of them`
-  const commit = transactionalId ? ` The transaction of \`${transactionalId}\` was committed.` : ''
-  return `Produce from client ${clientName(connection)} failed with ${errorName(errorCode)} (${ago(evidence, atMs)}) and had ${counted(records, 'record')} for \`${evidence.history.nameOf(write)}\`. The topic has not received ${rest} since.${commit}`
+/** Returns the writes whose records are missing, each with the number of those, and marks the others. */
+function missingRecords(writes: readonly RejectedWrite[], stored: Timestamps): MissingWrite[] {
+  const found: MissingWrite[] = []
+  // A retry can combine the records of several rejected batches.
+  const seen = new Set<number>()
+  for (const write of writes) {
+    const missing = write.fingerprints.filter(
+      (each) => (stored.get(each) ?? -Infinity) < write.timestamp,
+    )
+    write.isRepeated = missing.length === 0
+    const count = missing.filter((each) => !seen.has(each)).length
+    if (count > 0) found.push({ ...write, count })
+    for (const each of missing) seen.add(each)
+  }
+  return found
+}
+
+/** @param writes newest first */
+function describeUnrepeated(writes: readonly MissingWrite[], evidence: Evidence): string {
+  const { connection, transactionalId, atMs } = writes[0]!
+  const errors = [...new Set(writes.map(({ errorCode }) => errorName(errorCode)))]
+  const isPartial = writes.some(({ fingerprints, records }) => fingerprints.length < records)
+  const amounts = amountsText(writes, ({ count }) => count, evidence)
+  const commit = transactionalId ? ` \`${transactionalId}\` then committed its transaction.` : ''
+  return `Produce from client ${clientName(connection)} failed with ${listed(errors)} (last ${ago(evidence, atMs)}). The topic has not received ${isPartial ? 'at least ' : ''}${amounts} since.${commit}`
 }
 
 const succeededMs = (connection: ConnectionHistory, apiKey: ApiKey): number =>
@@ -87,7 +117,9 @@ const succeededMs = (connection: ConnectionHistory, apiKey: ApiKey): number =>
 function hasStoppedRetrying({ connection }: RejectedWrite, { history, nowMs }: Evidence): boolean {
   const { clientId } = connection
   const own = history.connections.filter((each) => each.clientId === clientId)
-  if (connection.isClosedByClient && !own.some(isOpen)) return true
+  const [last] = own.toSorted((a, b) => (b.closedMs ?? 0) - (a.closedMs ?? 0))
+  // A client reconnects if the broker has closed its last connection.
+  if (last?.isClosedByClient && !own.some(isOpen)) return true
   const latest = history.rejectedWrites.find((each) => each.connection.clientId === clientId)!
   // A client that waits for a leader keeps requesting metadata.
   const lookupsMs = own.map((each) => succeededMs(each, ApiKey.Metadata))
