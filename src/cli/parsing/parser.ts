@@ -23,6 +23,8 @@ export interface CommandSyntax extends OptionSet {
   /** Replaces the usage line's default, in which the options come last. */
   readonly usage?: string
   readonly help: string
+  /** Advice for too many arguments. */
+  readonly excessHint?: string
   /** Lines that follow the options in the help. */
   readonly notes?: readonly string[]
   readonly examples?: readonly (readonly [line: string, description: string])[]
@@ -114,7 +116,10 @@ export function parseCommand<Form extends CommandSyntax>(
       throw scriptError ?? error.forCommand(words)
     }
     if (!(error instanceof CommanderError)) throw error
-    throw new UsageError(error.message.replace(/^error: |\.$/g, ''), words)
+    const form = definition.forms.find((each) => each.words === words)
+    const hint = error.code === 'commander.excessArguments' ? form?.excessHint : undefined
+    const message = error.message.replace(/^error: |\.$/g, '')
+    throw new UsageError(hint === undefined ? message : `${message}; ${hint}`, words)
   }
 }
 

@@ -26,6 +26,8 @@ export const isRejection = (error: Error): boolean =>
 
 /** The state of a write that has failed. */
 export interface FailedWrite {
+  /** Default: `failure`. */
+  readonly event?: 'failure' | 'interruption' | undefined
   /** The number of written records, such as `3 of 8`. */
   readonly amount: string
   /** The last written record of each target, such as `orders-0 up to line 5`. */
@@ -40,8 +42,8 @@ export interface FailedWrite {
 
 /** Adds the written records to the error of a write, with advice on how to continue. */
 export function addFailureReport(error: Error, failure: FailedWrite): void {
-  const { amount, written, unknown } = failure
-  const facts = [` (${amount} records were written before the failure).`]
+  const { amount, written, unknown, event = 'failure' } = failure
+  const facts = [` (${amount} records were written before the ${event}).`]
   if (written.length > 0) facts.push(`Written: the records for ${written.join('; ')}.`)
   if (unknown !== undefined) {
     facts.push(

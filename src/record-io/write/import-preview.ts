@@ -21,17 +21,18 @@ export type Shown = string | null | { readonly base64: string }
 
 type Decode = (record: RecordContent, part: 'key' | 'value') => Promise<string | undefined>
 
-/** Returns a decoder for data that uses a file's schemas, or the one that serializes its values. */
+/** Returns a decoder for data that uses a file's schemas, or the one that serializes its values or keys. */
 export function previewDecoder(
   formats: Formats,
   exported: readonly ExportedSchema[],
   serializer: KnownSchema | undefined,
+  keySerializer?: KnownSchema,
 ): Decode {
   return async (record, part) => {
     const encoded = encodedData(record, part)
     if (encoded === undefined) return undefined
     const known =
-      part === 'value' && serializer ? serializer : exportedSchema(encoded.schema, exported)
+      (part === 'value' ? serializer : keySerializer) ?? exportedSchema(encoded.schema, exported)
     if (known === undefined) return undefined
     const [text] = await formats.decode(known.schema.schemaType, known.source, [encoded.data])
     return text && 'json' in text ? text.json : undefined

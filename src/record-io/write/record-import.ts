@@ -3,7 +3,7 @@ import type { Brokers } from '../../client/brokers.js'
 import { knownTopic } from '../../client/metadata.js'
 import { groupByTopic } from '../../protocol/topic-partition.js'
 import { requireNoOtherWriter } from '../../schema-registry/administration.js'
-import { isPlainValue, setSchemaId } from '../../schema-registry/decoding/framing.js'
+import { encodedData, isPlainValue, setSchemaId } from '../../schema-registry/decoding/framing.js'
 import type { SchemaRegistry } from '../../schema-registry/registry.js'
 import { groupBy } from '../../util/group-by.js'
 import type { Problem } from '../../util/key-path.js'
@@ -11,6 +11,7 @@ import type { RecordSource } from '../read/record-source.js'
 import { ExportedSchemas } from '../schemas/exported-schemas.js'
 import type { RenumberingChoice } from '../schemas/schema-id-evidence.js'
 import { isLocal, SchemaImport, type SchemaTarget } from '../schemas/schema-import.js'
+import type { FailedWrite } from './failure-report.js'
 import {
   type Identify,
   type ProducedBatch,
@@ -65,6 +66,8 @@ export class RecordImport {
   readonly schemas = new ExportedSchemas()
   /** Whether any value was serialized without a schema. */
   hasPlainValues = false
+  /** The same for keys. */
+  hasPlainKeys = false
   /** The schemas of Avro files, by topic. They have an id after their registration. */
   readonly #avroSchemas = new Map<string, { readonly schema: string; id?: number }>()
   #registry: SchemaTarget['schemas'] | undefined
@@ -93,6 +96,7 @@ export class RecordImport {
         if (!summaries.has(topic)) summaries.set(topic, new RecordSummary())
         summaries.get(topic)!.add(at, record, partitionCount)
         input.#hasPartitions ||= record.partition !== undefined
+        input.hasPlainKeys ||= record.key !== null && encodedData(record, 'key') === undefined
         for (const warning of warnings) input.#warnings.add(warning)
         if (schemas !== undefined) input.schemas.add(at, schemas)
         if (avroSchema !== undefined) input.#avroSchemas.set(topic, { schema: avroSchema })
@@ -283,12 +287,16 @@ export class RecordImport {
    *
    * @param advise is absent if the caller accepts no resume token
    */
-  async reportingProgress(steps: () => Promise<void>, advise?: ResumeAdvice): Promise<void> {
+  async reportingProgress(
+    steps: () => Promise<void>,
+    advise?: ResumeAdvice,
+    eventOf?: (error: Error) => FailedWrite['event'],
+  ): Promise<void> {
     try {
       await steps()
     } catch (error) {
       if (error instanceof Error && this.#progress !== undefined) {
-        this.#progress.addTo(error, this.count, advise)
+        this.#progress.addTo(error, this.count, advise, eventOf?.(error))
       }
       throw error
     }

@@ -129,6 +129,14 @@ export class RecordSummary {
     ]
   }
 
+  /** Tests whether a timestamp is older than the topic's retention. */
+  hasExpiredRecords(configs: TopicConfigs, nowMs: number): boolean {
+    const isDeleting = configs('cleanup.policy')?.includes('delete') ?? false
+    const isAppendTime = configs('message.timestamp.type') === 'LogAppendTime'
+    const ageMs = nowMs + this.#negatedTimestamp.value
+    return isDeleting && !isAppendTime && ageMs > limit(configs('retention.ms'))
+  }
+
   #checkSizes(topic: string, configs: TopicConfigs): void {
     const compression = configs('compression.type')
     const expands =
@@ -164,7 +172,7 @@ export class RecordSummary {
       throw rejection(at, topic, ErrorCode.INVALID_TIMESTAMP, cause)
     }
     const retentionMs = configs('retention.ms')
-    if (ageMs <= limit(retentionMs) || !configs('cleanup.policy')?.includes('delete')) return []
+    if (!this.hasExpiredRecords(configs, nowMs)) return []
     return [
       keyProblem(
         oldest.at,

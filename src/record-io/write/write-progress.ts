@@ -1,5 +1,5 @@
 import type { SourceRecord } from '../read/record-source.js'
-import { addFailureReport, isRejection } from './failure-report.js'
+import { addFailureReport, type FailedWrite, isRejection } from './failure-report.js'
 
 /** The input's name, and for each target `/TOPIC:PARTITIONS:ID` with a list of `,ROUTE=POSITION`. */
 const TOKEN = /^[\w.-]+(\/[\w.-]+:\d+(:[\w-]+)?(,\d+(:\d+)?=\d+)+)*$/
@@ -127,10 +127,16 @@ export class WriteProgress {
    *
    * @param count the number of records in the input
    */
-  addTo(error: Error, count: number, advise: ResumeAdvice | undefined): void {
+  addTo(
+    error: Error,
+    count: number,
+    advise: ResumeAdvice | undefined,
+    event?: FailedWrite['event'],
+  ): void {
     const unknown = this.unconfirmed(error)
     if (this.written === 0 && unknown === undefined) return
     addFailureReport(error, {
+      event,
       amount: `${this.written} of ${count}`,
       written: [...this.#last.values()],
       resume: advise?.(this.#token()),

@@ -11,7 +11,9 @@ import type { RecordSource } from '../../../record-io/read/record-source.js'
 import { checkRowOptions, flagOf, type RowOptions } from '../../../record-io/read/row-options.js'
 import { generatedAtRate } from '../../../record-io/replay/generated-at-rate.js'
 import type { Timing } from '../../../record-io/replay/pacer.js'
+import { withSerializedKeys } from '../../../record-io/schemas/serialized-keys.js'
 import { serializedSource } from '../../../record-io/schemas/serialized-source.js'
+import { unframedSource } from '../../../record-io/schemas/unframed-source.js'
 import { previewDecoder, previewOf } from '../../../record-io/write/import-preview.js'
 import { type ImportTopic, RecordImport } from '../../../record-io/write/record-import.js'
 import type { CommandContext, CommandOutput } from '../../context/command.js'
@@ -23,11 +25,14 @@ import { errorLine } from '../../terminal/terminal.js'
 import {
   checkSchemaOptions,
   readTemplate,
+  type Serializer,
   type ValueSchema,
   valueSchemaOf,
 } from './generator-input.js'
 import { previewTable } from './preview-table.js'
 import { positiveNumber } from './replay-options.js'
+import { checkSubjectOptions, subjectSerializer } from './subject-serializer.js'
+import { plainDataWarnings } from './subject-warning.js'
 import { checkForTopic, createTopic, type PlannedTopic, planTopic } from './target-topic.js'
 import { writeInput } from './write-input.js'
 
@@ -46,6 +51,8 @@ interface CheckedGenerator extends Arguments {
   readonly topic: string
   readonly generator: RecordGenerator
   readonly schema: ValueSchema | undefined
+  readonly keySerializer: Serializer | undefined
+  /** The first records, with schema ids. */
   readonly sample: RecordSource
   readonly input: RecordImport
   readonly target: PlannedTopic
@@ -69,6 +76,10 @@ export async function generateRecords(call: CommandContext): Promise<CommandOutp
 /** @throws UsageError */
 function argumentsOf(call: CommandContext): Arguments {
   checkSchemaOptions(call)
+  checkSubjectOptions(call, 'key')
+  if (call.has('key-subject') && !call.has('key-field')) {
+    throw new UsageError('--key-subject requires --key-field')
+  }
   const fields = {
     keyField: call.value('key-field'),
     timestampField: call.value('timestamp-field'),
@@ -102,6 +113,7 @@ async function checkGenerator(
   const kafka = await call.kafka()
   const schema = await valueSchemaOf(call, store)
   const serializer = schema?.serializer
+  const keySerializer = await subjectSerializer(call, store, 'key')
   const origins = [schema?.description, template === undefined ? undefined : 'the template']
   const origin = origins.filter((each) => each !== undefined).join(' and ')
   call.printStderr(errorLine(`generating values from ${origin}; random seed: ${args.randomSeed}`))
@@ -116,23 +128,47 @@ async function checkGenerator(
   })
   const count = Math.min(args.count, CHECKED_COUNT)
   const values = generatedSource(generator, topic, count, () => call.clock.now())
-  const sample = serializer ? serializedSource(values, serializer) : values
-  const input = await RecordImport.read(sample)
+  const sample = serialized(values, serializer, keySerializer, true)
+  const input = await RecordImport.read(withChosenFraming(call, sample, serializer))
   const target = await planTopic(kafka, topic, input)
   // A schema file has no id yet, so only the broker can apply the topic's validation.
   const validation = schema?.register
     ? undefined
     : { brokers: kafka.brokers, registry: async () => store }
+  const hasPlainKeys = input.hasPlainKeys && !call.has('skip-schemas')
   const warnings = [
     ...generator.warnings,
     ...(await checkForTopic(input, topic, target, call.clock.now(), validation)),
+    ...(await plainDataWarnings(call, topic, hasPlainKeys ? ['key'] : [], true)),
   ]
-  return { ...args, topic, generator, schema, sample, input, target, warnings }
+  return { ...args, topic, generator, schema, keySerializer, sample, input, target, warnings }
+}
+
+function serialized(
+  source: RecordSource,
+  serializer: Serializer | undefined,
+  keySerializer: Serializer | undefined,
+  readsAhead: boolean,
+): RecordSource {
+  const keyed = keySerializer ? withSerializedKeys(source, keySerializer) : source
+  return serializer ? serializedSource(keyed, serializer, { readsAhead }) : keyed
+}
+
+function withChosenFraming(
+  call: CommandContext,
+  source: RecordSource,
+  serializer: Serializer | undefined,
+): RecordSource {
+  if (serializer === undefined || !call.has('skip-schemas')) return source
+  return unframedSource(source, serializer.schema.schemaType)
 }
 
 async function preview(store: SchemaStore, checked: CheckedGenerator): Promise<CommandOutput> {
   const { topic, schema, sample, count, rate, randomSeed, warnings } = checked
-  const records = await previewOf(sample, previewDecoder(store.formats, [], schema?.serializer))
+  const records = await previewOf(
+    sample,
+    previewDecoder(store.formats, [], schema?.serializer, checked.keySerializer),
+  )
   const isEndless = !Number.isFinite(count)
   const amount = isEndless ? `${rate} per second` : count
   return {
@@ -162,7 +198,8 @@ async function write(call: CommandContext, checked: CheckedGenerator): Promise<C
       const values = rate
         ? generatedAtRate(generator, { topic, count, rate, nowMs }, timing)
         : generatedSource(generator, topic, count, nowMs)
-      return serializer ? serializedSource(values, serializer, { readsAhead: !rate }) : values
+      const records = serialized(values, serializer, checked.keySerializer, !rate)
+      return withChosenFraming(call, records, serializer)
     }
     const written = input.progress(new Map([[topic, target]]))
     const options = { input, topic, target, written, count, timed, isResumable: false }

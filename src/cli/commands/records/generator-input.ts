@@ -16,9 +16,10 @@ import { readSchemaFile, type SchemaStore } from '../../context/schema-store.js'
 import { UsageError } from '../../parsing/usage.js'
 
 const SCHEMA_OPTIONS = ['schema', 'value-subject', 'value-version', 'value-message']
+const REGISTRY_OPTIONS = ['value-subject', 'value-version', 'key-subject', 'schema-registry']
 const MAX_TEMPLATE_BYTES = 16 * 2 ** 20
 
-type Serializer = SchemaSerializer<Pick<SubjectSchema, 'id' | 'schemaType'>>
+export type Serializer = SchemaSerializer<Pick<SubjectSchema, 'id' | 'schemaType'>>
 
 export interface ValueSchema {
   readonly subject: string
@@ -36,9 +37,11 @@ export function checkSchemaOptions(call: CommandContext): void {
     throw new UsageError('--value-version cannot be used with --schema')
   }
   if (!call.has('skip-schemas')) return
-  const conflict = [...SCHEMA_OPTIONS, 'schema-registry'].find((name) => call.has(name))
+  const conflict = REGISTRY_OPTIONS.find((name) => call.has(name))
   if (conflict) throw new UsageError(`--skip-schemas cannot be used with --${conflict}`)
-  if (!call.has('template')) throw new UsageError('--skip-schemas requires --template')
+  if (call.has('schema')) return
+  if (call.has('value-message')) throw new UsageError('--value-message requires --schema')
+  if (!call.has('template')) throw new UsageError('--skip-schemas requires --template or --schema')
 }
 
 /** Returns the text of `--template`, which names a file or stdin, or is JSON itself. */
@@ -61,10 +64,10 @@ export async function valueSchemaOf(
   call: CommandContext,
   store: SchemaStore,
 ): Promise<ValueSchema | undefined> {
-  if (call.has('skip-schemas')) return undefined
   const subject = call.value('value-subject') ?? `${call.args[0]}-value`
   const file = call.value('schema')
   if (file !== undefined) return fileSchema(call, store, file, subject)
+  if (call.has('skip-schemas')) return undefined
   const isImplied = !SCHEMA_OPTIONS.some((name) => call.has(name))
   if (isImplied && !(await hasSubject(call, store, subject))) {
     if (call.has('template')) return undefined
@@ -129,5 +132,6 @@ async function fileSchema(
     if (!call.has('schema-registry')) await requireNoOtherWriter((await call.kafka()).brokers)
     return withId((await schemas.register(subject, content)).id)
   }
-  return { subject, description: file, serializer: withId(UNREGISTERED_ID), register }
+  const unregistered = { subject, description: file, serializer: withId(UNREGISTERED_ID) }
+  return call.has('skip-schemas') ? unregistered : { ...unregistered, register }
 }

@@ -1,6 +1,7 @@
 import { fileChunks, namedPathType } from '../../../env/disk/host-files.js'
 import { systemClock } from '../../../env/time/clock.js'
 import type { KafkaOperations } from '../../../operations/kafka-operations.js'
+import type { Layout } from '../../../record-io/layout/layout.js'
 import type { FileContent } from '../../../record-io/read/file-content.js'
 import { type FileOptions, recordFile } from '../../../record-io/read/record-file.js'
 import { partitionedByKey, type RecordSource } from '../../../record-io/read/record-source.js'
@@ -18,10 +19,8 @@ import {
   type Renumbering,
   type RenumberingChoice,
 } from '../../../record-io/schemas/schema-id-evidence.js'
-import {
-  type SchemaSerializer,
-  schemaSerializer,
-} from '../../../record-io/schemas/schema-serializer.js'
+import type { SchemaSerializer } from '../../../record-io/schemas/schema-serializer.js'
+import { withSerializedKeys } from '../../../record-io/schemas/serialized-keys.js'
 import { serializedSource } from '../../../record-io/schemas/serialized-source.js'
 import { importCommand } from '../../../record-io/write/import-command.js'
 import {
@@ -41,18 +40,28 @@ import { cell } from '../../terminal/table.js'
 import { errorLine } from '../../terminal/terminal.js'
 import { previewTable } from './preview-table.js'
 import { replayOptionsOf } from './replay-options.js'
-import { plainValueWarnings } from './subject-warning.js'
+import { checkSubjectOptions, subjectSerializer } from './subject-serializer.js'
+import { plainDataWarnings } from './subject-warning.js'
 import { checkForTopic, createTopic, type PlannedTopic, planTopic } from './target-topic.js'
 import { writeInput } from './write-input.js'
 
 /** A pipe cannot be read twice, so it is held in memory. */
 const MAX_PIPE_MIB = 1024
-const SCHEMA_OPTIONS = ['schema-registry', 'renumber-keys', 'renumber-values', 'value-subject']
+const SCHEMA_OPTIONS = [
+  'schema-registry',
+  'renumber-keys',
+  'renumber-values',
+  'key-subject',
+  'value-subject',
+]
 /** The options that a suggested command repeats. */
 const REPEATED_OPTIONS = [
   'bootstrap',
   'command-config',
   'control',
+  'key-subject',
+  'key-version',
+  'key-message',
   'num',
   'rate',
   'renumber-keys',
@@ -65,6 +74,10 @@ const REPEATED_OPTIONS = [
   'value-message',
 ]
 const REPEATED_FLAGS = ['dry-run', 'loop', 'partition-by-key', 'skip-schemas', 'json']
+const EXPIRED_ADVICE =
+  'To give the records current timestamps instead, replay them with --speed FACTOR, or with --rate N and --shift-field FIELD'
+const VALUE_COLUMN_NOTICE =
+  'only the column value becomes the value, because the columns are named like the fields of a record. To send each whole row as JSON, add --rows events, or name a --timestamp-field'
 const REVERSED_WARNING =
   'The first record is the newest, so all others are late and are sent immediately. To keep their gaps, sort the file by time'
 
@@ -90,6 +103,7 @@ interface CheckedFile {
   readonly written: WriteProgress
   readonly warnings: readonly string[]
   readonly serializer: SchemaSerializer | undefined
+  readonly keySerializer: SchemaSerializer | undefined
   readonly source: RecordSource
   readonly replay: Replay | undefined
   /** Reads the file again, with additional options. */
@@ -138,14 +152,19 @@ export async function importFile(call: CommandContext): Promise<CommandOutput> {
 async function checkFile(context: ImportContext): Promise<CheckedFile> {
   const { call, topic, file, options, renumbering, replayOptions, kafka, store, progress } = context
   const content = await contentOf(call, file)
-  const onLayout = (layout: string): void =>
-    call.printStderr(errorLine(`reading ${file} as ${layout}`))
-  const serializer = await serializerOf(call, store)
+  let isRecordTable = false
+  const onLayout = (description: string, { syntax, rows }: Layout): void => {
+    isRecordTable = syntax === 'table' && rows === 'records'
+    call.printStderr(errorLine(`reading ${file} as ${description}`))
+  }
+  const serializer = await subjectSerializer(call, store, 'value')
+  const keySerializer = await subjectSerializer(call, store, 'key')
   const isPaced = (replayOptions?.rate ?? replayOptions?.speed) !== undefined
   const open = (more: Partial<FileOptions>): RecordSource => {
     const read = recordFile(content, file, () => topic, { ...options, ...more })
     const ordered = isPaced ? mergedByTime(read, context.spool) : read
-    const rows = call.has('partition-by-key') ? partitionedByKey(ordered) : ordered
+    const routed = call.has('partition-by-key') ? partitionedByKey(ordered) : ordered
+    const rows = keySerializer ? withSerializedKeys(routed, keySerializer) : routed
     return serializer ? retained(serializedSource(rows, serializer)) : rows
   }
   const source = open({ onLayout })
@@ -167,8 +186,15 @@ async function checkFile(context: ImportContext): Promise<CheckedFile> {
     serializerAdvice: (part, subject) =>
       part === 'value' ? valueSubjectAdvice(context, subject) : undefined,
   })
-  if (replay?.isReversed) warnings.push(REVERSED_WARNING)
-  return { input, target, written, warnings, serializer, open, source, replay }
+  if (replay !== undefined) {
+    const summary = input.summaries.get(topic)
+    const isExpired = summary?.hasExpiredRecords(target.configs, call.clock.now())
+    if (isExpired && !call.has('speed') && !call.has('shift-field')) warnings.push(EXPIRED_ADVICE)
+    if (replay.isReversed) warnings.push(REVERSED_WARNING)
+    const mayBeEvents = isRecordTable && !call.has('rows') && !input.hasPlainKeys && !keySerializer
+    if (mayBeEvents) call.printStderr(errorLine(VALUE_COLUMN_NOTICE))
+  }
+  return { input, target, written, warnings, serializer, keySerializer, open, source, replay }
 }
 
 async function previewImport(context: ImportContext, checked: CheckedFile): Promise<CommandOutput> {
@@ -195,10 +221,10 @@ async function previewImport(context: ImportContext, checked: CheckedFile): Prom
 
 function firstRecords(
   { call, topic, store }: ImportContext,
-  { input, serializer, open, source, replay }: CheckedFile,
+  { input, serializer, keySerializer, open, source, replay }: CheckedFile,
 ): Promise<PreviewRecord[]> {
   const decoderFor = (values: KnownSchema | undefined) =>
-    previewDecoder(store.formats, input.schemas.schemas, values)
+    previewDecoder(store.formats, input.schemas.schemas, values, keySerializer)
   if (replay === undefined) return previewOf(open({ isPreview: true }), decoderFor(serializer))
   const startMs = call.clock.now()
   const timing = withoutWaiting((dueMs) => startMs + dueMs)
@@ -259,28 +285,16 @@ function printWarnings({ call, file }: ImportContext, warnings: readonly string[
   for (const warning of warnings) call.printStderr(errorLine(`warning: ${file}: ${warning}`))
 }
 
-async function serializerOf(
-  call: CommandContext,
-  store: SchemaStore,
-): Promise<SchemaSerializer | undefined> {
-  const subject = call.value('value-subject')
-  if (subject === undefined) return undefined
-  const schema = {
-    subject,
-    version: call.integer('value-version'),
-    message: call.value('value-message'),
-  }
-  return schemaSerializer(store.schemas, store.formats, schema)
-}
-
 async function subjectWarnings(
   call: CommandContext,
   topic: string,
   input: RecordImport,
   isBeforeWrite = false,
 ): Promise<string[]> {
-  const isPlain = input.hasPlainValues && input.schemas.schemas.length === 0
-  return isPlain && !call.has('skip-schemas') ? plainValueWarnings(call, topic, isBeforeWrite) : []
+  if (input.schemas.schemas.length > 0 || call.has('skip-schemas')) return []
+  const isPlain = { value: input.hasPlainValues, key: input.hasPlainKeys }
+  const parts = (['value', 'key'] as const).filter((part) => isPlain[part])
+  return plainDataWarnings(call, topic, parts, isBeforeWrite)
 }
 
 /** Returns how to renumber schema ids, or undefined if schemas are skipped. @throws UsageError */
@@ -305,9 +319,7 @@ function renumberingOf(call: CommandContext, part: Part): Renumbering | undefine
 function fileOptions(call: CommandContext): FileOptions {
   const options = Object.fromEntries(ROW_OPTIONS.map((name) => [name, call.value(flagOf(name))]))
   withUsageErrors('invalid option', () => checkRowOptions(options, (name) => `--${flagOf(name)}`))
-  const dependent = ['value-version', 'value-message'].find((name) => call.has(name))
-  if (dependent && !call.has('value-subject'))
-    throw new UsageError(`--${dependent} requires --value-subject`)
+  for (const part of ['key', 'value'] as const) checkSubjectOptions(call, part)
   const repeated = repeatedOptions(call)
   return {
     ...options,

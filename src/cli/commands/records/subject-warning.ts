@@ -1,3 +1,4 @@
+import type { Part } from '../../../record-io/schemas/schema-id-evidence.js'
 import { SCHEMAS_TOPIC } from '../../../schema-registry/schemas-log.js'
 import { shellOption } from '../../../util/shell-quote.js'
 import type { CommandContext } from '../../context/command.js'
@@ -7,23 +8,29 @@ import { openSchemaStore } from '../../context/schema-store.js'
 const TIMEOUT_MS = 3000
 
 /** Returns a warning about values without a schema, if their topic has a value subject. */
-export async function plainValueWarnings(
+export const plainValueWarnings = (call: CommandContext, topic: string): Promise<string[]> =>
+  plainDataWarnings(call, topic, ['value'], false)
+
+/** Returns a warning for each part that has no schema, although the topic has a subject for it. */
+export async function plainDataWarnings(
   call: CommandContext,
   topic: string,
-  isBeforeWrite = false,
+  parts: readonly Part[],
+  isBeforeWrite: boolean,
 ): Promise<string[]> {
-  const subject = `${topic}-value`
+  if (parts.length === 0) return []
   const subjects = await new Promise<readonly string[]>((resolve) => {
     const timer = call.clock.after(TIMEOUT_MS, () => resolve([]))
     void subjectsOf(call)
       .then(resolve, () => resolve([]))
       .finally(() => timer.cancel())
   })
-  if (!subjects.includes(subject)) return []
   const tense = call.has('dry-run') ? 'would be' : isBeforeWrite ? 'will be' : 'were'
-  return [
-    `Topic ${topic} has the subject ${subject}, but values ${tense} written without a schema, which its deserializers reject. To serialize them, add ${shellOption('--value-subject', subject)}`,
-  ]
+  return parts.flatMap((part) => {
+    const subject = `${topic}-${part}`
+    if (!subjects.includes(subject)) return []
+    return `Topic ${topic} has the subject ${subject}, but ${part}s ${tense} written without a schema, which its deserializers reject. To serialize them, add ${shellOption(`--${part}-subject`, subject)}`
+  })
 }
 
 async function subjectsOf(call: CommandContext): Promise<readonly string[]> {

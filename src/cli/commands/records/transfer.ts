@@ -22,6 +22,11 @@ const timestampUnitOption: OptionSyntax = {
   help: 'Unit of numeric timestamps: s, ms, us, ns, or date for 20260115',
 }
 
+const keySubjectOptions = {
+  ...subjectOptions('key'),
+  'key-subject': { value: 'SUBJECT', help: "Serialize the key with this subject's schema" },
+}
+
 const rateOption: OptionSyntax = {
   value: 'N',
   help: 'Records per second, such as 0.5 or 1000 (default: unlimited)',
@@ -108,6 +113,7 @@ export const transferCommands: readonly CommandForm[] = [
       loop: { help: 'Repeat the file until Ctrl-C or --num' },
       num: { value: 'N', help: 'Stop after this number of records (default: unlimited)' },
       ...subjectOptions('value'),
+      ...keySubjectOptions,
       'skip-schemas': { help: 'Do not register the schemas in the file, and keep all schema ids' },
       'schema-registry': {
         value: 'URL',
@@ -140,8 +146,11 @@ export const transferCommands: readonly CommandForm[] = [
       ...subjectOptions('value'),
       'value-subject': { value: 'SUBJECT', help: 'Use this subject (default: TOPIC-value)' },
       'schema-registry': registryOption,
-      'skip-schemas': { help: "Write a template's JSON, even if the topic has a subject" },
+      'skip-schemas': {
+        help: "Use no registry: write a template's JSON, or the encoding of --schema without a schema id",
+      },
       'key-field': { value: 'FIELD', help: 'Take the key from this field or JSON path' },
+      ...keySubjectOptions,
       keys: { value: 'N', help: 'Limit the key field to this number of distinct values' },
       'timestamp-field': { value: 'FIELD', help: 'Take the timestamp from this field or path' },
       'timestamp-unit': timestampUnitOption,
@@ -157,6 +166,7 @@ export const transferCommands: readonly CommandForm[] = [
       '--seed': '--random-seed',
       '--value-schema': '--schema',
     },
+    excessHint: 'specify a file with --template FILE or --schema FILE',
     hints: { '--loop': 'with --rate and without --num, this command runs until Ctrl-C' },
     examples: [
       ['samsa generate orders --rate 10', 'Use the subject orders-value, until Ctrl-C'],

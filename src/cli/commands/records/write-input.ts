@@ -73,7 +73,9 @@ export async function writeInput(
         guard,
         onWritten,
       })
-    if (isResumable) return input.reportingProgress(write, resumeCommand)
+    const eventOf = (error: Error) =>
+      timed && error instanceof InterruptedError ? 'interruption' : 'failure'
+    if (isResumable) return input.reportingProgress(write, resumeCommand, eventOf)
     return write().catch((error: Error) => reportEnd(error, written, count))
   })
   progress.finish(status.text)

@@ -19,15 +19,24 @@ const FILES = {
     required: ['id', 'email'],
   }),
   'importing.proto': 'syntax = "proto3"; import "money.proto"; message A { Money a = 1; }',
+  'rows.csv': 'id,name\n1,a\n',
   'click.json': '{"id": "{{counter}}", "user": "{{person.fullName}}"}',
 }
 const directory = temporaryDirectory(t)
 for (const [name, text] of Object.entries(FILES)) writeFileSync(join(directory, name), text)
-const schema = { versions: [{ schema: FILES['order.avsc'] }] }
+const versions = (schema: string) => ({ versions: [{ schema }] })
+const schema = versions(FILES['order.avsc'])
+const KEY_RECORD = '{"type":"record","name":"Key","fields":[{"name":"vendor","type":"int"}]}'
 const broker = await startBroker({
   schemaRegistry: true,
   seed: {
-    schemas: { 'orders-value': schema, 'paced-value': schema },
+    schemas: {
+      'orders-value': schema,
+      'paced-value': schema,
+      'keyed-key': versions(KEY_RECORD),
+      text: versions('"string"'),
+      long: versions('"long"'),
+    },
     topics: { compacted: { configs: { 'cleanup.policy': 'compact' } } },
   },
 })
@@ -99,6 +108,41 @@ t.test('a serialized record does not wait for the next, and Ctrl-C ends the wait
   t.equal((await running).generated, 1)
 })
 
+for (const command of ['generate TOPIC --template=FILE:click.json', 'import TOPIC FILE:rows.csv']) {
+  const name = command.split(' ')[0]
+  t.test(`${name} serializes keys as a record, a string or a number`, async (t) => {
+    const run = (topic: string, options: string) =>
+      samsa(`${command.replace('TOPIC', topic)} -n 1 ${options}`)
+    const payloads = { 'keyed-key': '02', text: '0231', long: '02' }
+    for (const [subject, hex] of Object.entries(payloads)) {
+      await run(`${name}-${subject}`, `--key-field=id --key-subject=${subject}`)
+      const [record] = await broker.topic(`${name}-${subject}`).records()
+      const id = (await samsa(`schemas show ${subject}`)).id.toString(16).padStart(10, '0')
+      t.equal(Buffer.from(record!.keyBytes!).toString('hex'), id + hex, subject)
+    }
+    const plain = await run('keyed', '--key-field=id')
+    t.match(plain.warnings.join(), /keys will be written without a schema.*--key-subject keyed-key/)
+    t.strictSame((await run('keyed', '--key-field=id --key-subject=keyed-key')).warnings, [])
+    const text = name === 'import' ? 'name' : 'user'
+    await t.rejects(run('keyed', `--key-field=${text} --key-subject=long`), /key does not match/)
+  })
+}
+
+t.test('a schema file without a registry gives the plain encoding', async (t) => {
+  const expected = {
+    'order.avsc': '020261',
+    'order.proto': '0801120161',
+    'order.json': Buffer.from('{"id":1,"email":"a"}').toString('hex'),
+  }
+  for (const [file, hex] of Object.entries(expected)) {
+    const options = `--schema=FILE:${file} --skip-schemas --template={"id":1,"email":"a"} -n 1`
+    await samsa(`generate plain-${file} ${options}`)
+    const [record] = await broker.topic(`plain-${file}`).records()
+    t.equal(Buffer.from(record!.valueBytes!).toString('hex'), hex, file)
+    await t.rejects(samsa(`schemas show plain-${file}-value`))
+  }
+})
+
 t.test('invalid input writes nothing', async (t) => {
   const cases = {
     invalid: /no subject invalid-value .* add --template FILE/,
@@ -108,6 +152,7 @@ t.test('invalid input writes nothing', async (t) => {
     'invalid --schema=FILE:importing.proto': /samsa schemas register invalid-value/,
     'invalid --schema=FILE:order.avsc --value-version=1': /cannot be used with --schema/,
     'invalid --schema=FILE:order.avsc --keys=3': /--keys requires --key-field/,
+    'invalid click.json': /too many arguments.*--template FILE/,
     'invalid --skip-schemas': /requires --template/,
     'compacted --template=FILE:click.json': /without a key/,
   }

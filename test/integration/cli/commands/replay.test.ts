@@ -112,6 +112,12 @@ for (const subject of Object.keys(schemas)) {
   })
 }
 
+t.test('old timestamps at a rate get advice, which removes the warning', async (t) => {
+  const args = ['expired', csv, '--timestamp-field=at', '--rate=1000']
+  t.match((await samsa('import', ...args)).warnings.join(), /retention.*--shift-field/)
+  t.strictSame((await samsa('import', ...args, '--shift-field=at')).warnings, [])
+})
+
 t.test('a dry run shows the new times, and waits for nothing', async (t) => {
   const args = ['--timestamp-field=at', '--speed=0.001', '--shift-field=at', '--dry-run']
   const { records, warnings } = await samsa('import', 'dry', avro, ...args)

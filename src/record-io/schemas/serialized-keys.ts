@@ -1,0 +1,62 @@
+import { isUtf8 } from '../../env/values.js'
+import type { SubjectSchema } from '../../schema-registry/model.js'
+import type { RecordSource, SourceRecord } from '../read/record-source.js'
+import { schemaFields } from './field-types.js'
+import { InvalidValueError, type SchemaSerializer } from './schema-serializer.js'
+import { RowConverter } from './typed-cells.js'
+
+type Serializer = SchemaSerializer<Pick<SubjectSchema, 'id' | 'schemaType'>>
+
+/**
+ * Serializes the keys of a source with a schema. A key is text if the schema accepts that, and otherwise JSON.
+ * A key that is no JSON object fills the field of a schema that has only one.
+ */
+export function withSerializedKeys(source: RecordSource, serializer: Serializer): RecordSource {
+  return async function* () {
+    const { schema, message } = serializer
+    const fields = await schemaFields(schema.schemaType, serializer.source, message)
+    const onlyField = fields.types.size === 1 ? [...fields.types.keys()][0] : undefined
+    const cells = new RowConverter(fields)
+    for await (const chunk of source()) {
+      const keyed = chunk.filter(({ record }) => record.key !== null)
+      const warnings = [...(chunk[0]?.warnings ?? [])]
+      const warn = (warning: string): void => void warnings.push(warning)
+      const texts = keyed.map(({ at, record: { key } }) => {
+        if (!isUtf8(key!)) throw new TypeError(`${at}.key is binary data, not JSON or text`)
+        const text = key!.toString()
+        if (onlyField === undefined || /^\s*\{/.test(text)) return text
+        return cells.convert(`${at}.key`, new Map([[onlyField, text]]), warn)
+      })
+      const forms =
+        fields.types.size > 0 ? [texts] : [texts.map((each) => JSON.stringify(each)), texts]
+      const keys = await serializeAny(serializer, forms, keyed, warn)
+      let next = 0
+      yield chunk.map((each, i) => {
+        const record = { ...each.record, key: each.record.key && keys[next++]! }
+        return i === 0 ? { ...each, record, warnings } : { ...each, record }
+      })
+    }
+  }
+}
+
+/** Serializes the first form of the keys that the schema accepts. @throws TypeError */
+async function serializeAny(
+  serializer: Serializer,
+  forms: readonly (readonly string[])[],
+  rows: readonly SourceRecord[],
+  warn: (warning: string) => void,
+): Promise<Buffer[]> {
+  let furthest: InvalidValueError | undefined
+  for (const texts of forms) {
+    try {
+      return await serializer.serialize(texts, (i, text) => warn(`${rows[i]!.at}.key: ${text}`))
+    } catch (error) {
+      if (!(error instanceof InvalidValueError)) throw error
+      if (furthest === undefined || error.index > furthest.index) furthest = error
+    }
+  }
+  const { index, message } = furthest!
+  throw new TypeError(`${rows[index]?.at}.key does not match the key schema: ${message}`, {
+    cause: furthest,
+  })
+}

@@ -1,0 +1,16 @@
+import { encodedData, messagePath } from '../../schema-registry/decoding/framing.js'
+import type { SchemaType } from '../../schema-registry/model.js'
+import type { RecordSource } from '../read/record-source.js'
+
+/** Removes the schema id and Protobuf's message indexes from values, for consumers without a registry. */
+export function unframedSource(source: RecordSource, type: SchemaType): RecordSource {
+  return async function* () {
+    for await (const chunk of source()) {
+      yield chunk.map((each) => {
+        const { data } = encodedData(each.record, 'value')!
+        const value = type === 'PROTOBUF' ? data.subarray(messagePath(data)[1]) : data
+        return { ...each, record: { ...each.record, value } }
+      })
+    }
+  }
+}
