@@ -42,12 +42,15 @@ export function checkGenerate(
 ): void {
   const at = `${topicAt}.generate`
   const { count, template, keys, randomSeed, startTime } = objectAt(at, value, FIELDS)
-  const conflict = ['records', 'file', 'keySchema'].find((name) => topic[name] !== undefined)
+  const conflict = ['records', 'file'].find((name) => topic[name] !== undefined)
   if (conflict) throw invalidKey(at, `cannot be used with ${conflict}`)
   requireRange(`${at}.count`, count, 0, MAX_COUNT)
   if (keys !== undefined) requireRange(`${at}.keys`, keys, 1, MAX_KEYS)
   if (keys !== undefined && topic.keyField === undefined) {
     throw invalidKey(`${at}.keys`, 'requires keyField in the topic')
+  }
+  if (topic.keySchema !== undefined && topic.keyField === undefined) {
+    throw invalidKey(`${topicAt}.keySchema`, 'requires keyField for generated records')
   }
   if (randomSeed !== undefined) requireRange(`${at}.randomSeed`, randomSeed, 0, MAX_RANDOM_SEED)
   if (template === undefined && topic.valueSchema === undefined) {

@@ -2,12 +2,13 @@ import type { GeneratorSchema } from '../../record-io/generate/model.js'
 import type { RecordSource } from '../../record-io/read/record-source.js'
 import { unlessAbsent } from '../../record-io/schemas/exported-schemas.js'
 import { InvalidValueError, SchemaSerializer } from '../../record-io/schemas/schema-serializer.js'
+import { withSerializedKeys } from '../../record-io/schemas/serialized-keys.js'
 import { serializedSource } from '../../record-io/schemas/serialized-source.js'
 import type { RecordSeed } from '../../record-io/values/record-seed.js'
 import { isBytes, jsonTextOf } from '../../record-io/values/seed-value.js'
 import { setSchemaId } from '../../schema-registry/decoding/framing.js'
 import type { SchemaSource } from '../../schema-registry/format.js'
-import type { SchemaContent } from '../../schema-registry/model.js'
+import type { SchemaContent, SubjectSchema } from '../../schema-registry/model.js'
 import type { SchemaRegistry } from '../../schema-registry/registry.js'
 import { RegistryError } from '../../schema-registry/registry-error.js'
 import { errorAt, type Problem, problemAt } from '../../util/key-path.js'
@@ -69,11 +70,22 @@ export class SeedSerializer {
 
   /** Serializes the values of a file or a generator. Reads after {@link assignIds} use the final schema id. */
   async file(records: RecordSource, subject: string): Promise<RecordSource> {
+    return serializedSource(records, await this.#serializer(subject))
+  }
+
+  /** Like {@link file}, for the keys of a generator. */
+  async keys(records: RecordSource, subject: string): Promise<RecordSource> {
+    return withSerializedKeys(records, await this.#serializer(subject))
+  }
+
+  async #serializer(
+    subject: string,
+  ): Promise<SchemaSerializer<Pick<SubjectSchema, 'id' | 'schemaType'>>> {
     const { schema, source } = await this.#latest(subject)
     const target = { schemaType: schema.schemaType, id: schema.id ?? 0 }
     const assign = (id: number) => Object.assign(target, { id })
     if (schema.id === undefined) this.#withoutId.push({ subject, schema, assign })
-    return serializedSource(records, new SchemaSerializer(this.registry.formats, target, source))
+    return new SchemaSerializer(this.registry.formats, target, source)
   }
 
   /** Writes the ids of the newly registered schemas into the serialized values. */

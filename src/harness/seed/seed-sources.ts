@@ -26,7 +26,7 @@ export async function allRecords(
   const warnings: Problem[] = []
   for (const name of listed.keys()) {
     const topic = seed.topics![name] ?? {}
-    const { file, generate, valueSchema } = topic
+    const { file, generate, keySchema, valueSchema } = topic
     const serialized = (source: RecordSource): RecordSource | Promise<RecordSource> =>
       valueSchema ? serializer!.file(source, valueSchema) : source
     if (file !== undefined) {
@@ -39,7 +39,10 @@ export async function allRecords(
       const schema = valueSchema ? await serializer!.schema(valueSchema) : undefined
       const template = seed.templates?.get(name)
       const generated = await generatedRecords({ name, seed: topic, template, schema, nowMs })
-      sources.push({ ...place, source: await serialized(generated.source) })
+      const keyed = keySchema
+        ? await serializer!.keys(generated.source, keySchema)
+        : generated.source
+      sources.push({ ...place, source: await serialized(keyed) })
       warnings.push(...generated.warnings.map((warning) => problemAt(place.name, warning)))
     } catch (error) {
       throw withName(error, place)

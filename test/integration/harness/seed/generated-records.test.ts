@@ -77,6 +77,20 @@ t.test(
   },
 )
 
+t.test('keySchema serializes the key field', async (t) => {
+  const key = { type: 'record', name: 'Key', fields: [{ name: 'id', type: 'int' }] }
+  const schemas = { ...SEED.schemas, 'orders-key': { versions: [{ schema: key }] } }
+  const orders = { keySchema: 'orders-key', valueSchema: 'orders-value', generate: { count: 2 } }
+  const seed = { schemas, topics: { orders: { ...orders, keyField: 'id' } } }
+  await using broker = await startBroker({ profile: 'fast', seed })
+  const records = await broker.topic('orders').records()
+  t.strictSame(
+    records.map(({ decodedKey }) => decodedKey),
+    [{ id: 1 }, { id: 2 }],
+  )
+  await t.rejects(broker.seed({ topics: { orders } }), /keySchema requires keyField/)
+})
+
 t.test('the control API accepts a seed with a template', async (t) => {
   await using broker = await startBroker({ profile: 'fast', controlPort: 0 })
   const body = JSON.stringify({
