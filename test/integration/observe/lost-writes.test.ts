@@ -138,7 +138,7 @@ t.test('nothing is reported if the original has been deleted', async (t) => {
 
 t.test('a rejected write is a note from the end of its retries until it is repeated', async (t) => {
   const { broker, write, reject, find } = await setUp(t)
-  await write(['a:secret'], { timestamp: Date.now() - 1000 })
+  await write(['a:secret'], { timestamp: Date.now() - 60_000 })
   const startMs = performance.now()
   await reject(['a:secret', 'b:2'])
   await reject(['a:secret', 'b:2'])
@@ -187,6 +187,10 @@ t.test('no note appears if the records are stored, or may have been', async (t) 
   await write(['stored:1'])
   t.strictSame(await find('write-not-repeated', QUIET_MS), [], 'an error after the append')
 
+  await write(['attempt:1'], { timestamp: Date.now() - 1000 })
+  await reject(['attempt:1'])
+  t.strictSame(await find('write-not-repeated', QUIET_MS), [], 'an earlier attempt')
+
   const future = { topic: 'stamped', timestamp: Date.now() + 60_000 }
   await reject(['a:1'], future)
   await write(['a:1'], future)
@@ -196,7 +200,7 @@ t.test('no note appears if the records are stored, or may have been', async (t) 
   await write(['deleted:1'])
   await write(['later:1'])
   await fixture.client().request('DeleteRecords', 2, {
-    topics: [{ name: 'orders', partitions: [{ partitionIndex: 0, offset: 2 }] }],
+    topics: [{ name: 'orders', partitions: [{ partitionIndex: 0, offset: 3 }] }],
     timeoutMs: 10_000,
   })
   t.strictSame(await find('write-not-repeated', QUIET_MS), [], 'a deleted repetition')

@@ -7,6 +7,7 @@ import type { TopicPartition } from '../../../protocol/topic-partition.js'
 import { counted, listed } from '../../../util/format.js'
 import { groupBy } from '../../../util/group-by.js'
 import type { ConnectionHistory } from '../../history/connection-history.js'
+import { SERIES_GAP_MS } from '../../history/failures.js'
 import { NEVER } from '../../history/read-history.js'
 import type { RejectedWrite } from '../../history/rejected-writes.js'
 import { ago, type Evidence, PROBLEM_MS } from '../evidence/evidence.js'
@@ -90,8 +91,9 @@ function missingRecords(writes: readonly RejectedWrite[], stored: Timestamps): M
   // A retry can combine the records of several rejected batches.
   const seen = new Set<number>()
   for (const write of writes) {
+    // An earlier attempt may have been stored without a response, and with an older timestamp.
     const missing = write.fingerprints.filter(
-      (each) => (stored.get(each) ?? -Infinity) < write.timestamp,
+      (each) => (stored.get(each) ?? -Infinity) < write.timestamp - SERIES_GAP_MS,
     )
     write.isRepeated = missing.length === 0
     const count = missing.filter((each) => !seen.has(each)).length

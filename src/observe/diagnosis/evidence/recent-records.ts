@@ -20,6 +20,8 @@ import type { PartitionState } from './topic-state.js'
 const MAX_PARTITIONS = 200
 const MAX_OFFSETS = 10_000
 const MAX_BYTES = 4 * 1024 * 1024
+/** The number of older offsets that are also read in each partition. */
+const OLDER_OFFSETS = 100
 const FETCH_LIMITS = { isolation: 'read_uncommitted', maxBytes: 256 * 1024 } as const
 
 /** By fingerprint, the highest timestamp of the records that have it. */
@@ -59,8 +61,9 @@ export class RecentRecords {
     const whole = { topic, partition, from: logStartOffset, to }
     const { from } = await skipOlder(this.brokers, whole, timestamp, {})
     // An older record shows that no newer one has been deleted.
-    let offset = Math.max(0, from - 1)
-    if (offset < logStartOffset || this.#offsets + to - offset > MAX_OFFSETS) return false
+    if (from === logStartOffset && from > 0) return false
+    let offset = Math.max(logStartOffset, from - OLDER_OFFSETS)
+    if (this.#offsets + to - offset > MAX_OFFSETS) return false
     this.#offsets += to - offset
     while (offset < to) {
       const leader = this.brokers.leader(topic, partition)
