@@ -25,6 +25,10 @@ export class FaultyDisk implements Disk {
     return this.disk.isMemoryStore === true
   }
 
+  get hasFaults(): boolean {
+    return this.#faults.size > 0
+  }
+
   /** @returns a function that removes the fault */
   add(fault: DiskFault): () => void {
     this.#faults.add(fault)

@@ -96,7 +96,8 @@ export class BrokerNode {
     this.#properties = new Map(options.properties)
     this.nodeId = Number(this.#properties.get('node.id'))
     this.address = new AdvertisedAddress(this.nodeId)
-    this.history = new ClientHistory(this.nodeId, options.clocks.clocks.pacing)
+    const mayReadLogs = (): boolean => !options.disk.hasFaults
+    this.history = new ClientHistory(this.nodeId, options.clocks.clocks.pacing, mayReadLogs)
   }
 
   get clocks(): MovableClocks {

@@ -48,7 +48,7 @@ const MAX_NEW_PARTITIONS = 1000
 export class ClientHistory implements RequestObserver {
   readonly failures = new RecentFailures()
   readonly members = new MemberHistories()
-  readonly discardedWrites = new DiscardedWrites()
+  readonly discardedWrites = new DiscardedWrites(() => this.mayReadLogs())
   readonly rejectedWrites = new RejectedWrites()
   /** By client id, the time at which its last evicted consumer or producer connection had closed. */
   readonly evictedMs = new Map<string, number>()
@@ -64,10 +64,14 @@ export class ClientHistory implements RequestObserver {
   readonly #closedWriters = new Set<ConnectionHistory>()
   readonly #closedOthers = new Set<ConnectionHistory>()
 
-  /** @param clock the pacing clock */
+  /**
+   * @param clock the pacing clock
+   * @param mayReadLogs returns false while a read could fire an injected disk fault
+   */
   constructor(
     readonly nodeId: number,
     private readonly clock: Clock,
+    readonly mayReadLogs: () => boolean = () => true,
   ) {}
 
   get connections(): readonly ConnectionHistory[] {

@@ -22,6 +22,8 @@ export class DiscardedWrites {
   #pendingBytes = 0
   #compared: Promise<void> = Promise.resolve()
 
+  constructor(private readonly mayReadLogs: () => boolean) {}
+
   /** Waits for the pending comparisons. Oldest first. */
   async all(): Promise<readonly DiscardedWrite[]> {
     await this.#compared
@@ -43,7 +45,7 @@ export class DiscardedWrites {
     this.#pendingBytes += batch.length
     this.#compared = this.#compared.then(async () => {
       // The original may have been deleted, and the broker may have stopped.
-      const digest = await compare(batch).catch(() => undefined)
+      const digest = this.mayReadLogs() ? await compare(batch).catch(() => undefined) : undefined
       this.#pendingBytes -= batch.length
       if (digest === undefined) return
       // A client that has missed the response sends the batch again.

@@ -125,6 +125,18 @@ t.test('generated retries and reused sequence numbers are counted exactly', asyn
   )
 })
 
+t.test('neither rule fires an injected read fault', async (t) => {
+  const { broker, write, reject, find } = await setUp(t)
+  await write(['a:1'], first(1))
+  await reject(['b:2'])
+  const fault = broker.faults.ioError({ operation: 'read' })
+  await write(['a:1'], first(1))
+  await find('write-not-repeated', QUIET_MS)
+  t.equal(fault.hits, 0)
+  await fault.stop()
+  t.match(await write(['c:3']), { errorCode: 0 })
+})
+
 t.test('nothing is reported if the original has been deleted', async (t) => {
   const { fixture, write, find } = await setUp(t)
   await write(['a:1', 'b:2'], first(1))
