@@ -228,7 +228,9 @@ function roleOf(path: Path): 'payload' | 'inside' | 'structure' {
   const start = path.findIndex((step, i) => step === 'records' && typeof path[i + 1] === 'number')
   // In a project file, the path starts with `seed`, and with an index if that is a list.
   const section = path.find((step) => step !== 'seed' && typeof step === 'string')
-  if (section === 'topics' && path.join('.').includes('.generate.template.')) return 'inside'
+  const [topicField, generateField, member] = path.slice(path.indexOf('topics') + 2)
+  const isTemplate = topicField === 'generate' && generateField === 'template'
+  if (section === 'topics' && isTemplate && member !== undefined) return 'inside'
   if (start < 0 || section !== 'topics') return 'structure'
   const [field, header] = path.slice(start + 2)
   const headerSteps = typeof header === 'number' ? 2 : 1

@@ -135,3 +135,10 @@ t.test('only an edit changes the digest that a data directory records', async (t
     t.not(await digestOf({ ...generate, ...edit }), await digestOf(generate))
   }
 })
+
+t.test("a topic's name does not make its records a template", async (t) => {
+  const file = join(temporaryDirectory(t), 'seed.yaml')
+  writeFileSync(file, 'topics: { a.generate.template: { records: [{ key: 007, value: 0x10 }] } }')
+  await using broker = await startBroker({ profile: 'fast', seed: file })
+  t.strictSame(await contentOf(broker, 'a.generate.template'), [{ key: '007', value: '0x10' }])
+})
