@@ -13,7 +13,7 @@ import {
 // webpack warns about calls of `createRequire` if it is imported by name.
 import Module from 'node:module'
 import { dirname, join } from 'node:path'
-import { Script } from 'node:vm'
+import { type Context, Script } from 'node:vm'
 import { createPrivateDirectory, replaceFile } from '../disk/private-file.js'
 import { CACHE_DEPTH, cacheDirectory } from './cache-directory.js'
 
@@ -66,8 +66,8 @@ export class CompiledScript {
   }
 
   /** Runs the script and returns its completion value. */
-  run(): unknown {
-    return this.#script.runInThisContext()
+  run(context?: Context): unknown {
+    return context ? this.#script.runInContext(context) : this.#script.runInThisContext()
   }
 
   /**

@@ -5,6 +5,7 @@ import { basename, dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { CompiledScript, compileCacheDirectory } from './compiled-script.js'
 import { globalThis as nodeGlobal } from './node-global.js'
+import { findSandboxContext } from './sandbox-context.js'
 
 const FIRST_LINE = 'module.exports ='
 
@@ -31,9 +32,13 @@ type Library = Record<'startBroker' | 'startCluster', Start>
 /** Whether a test runner such as Jest has loaded this module into its own `vm` context. */
 const isSandboxed = nodeGlobal !== globalThis
 
-/** A `vm.Script` would run outside the sandbox, and Node applies no source map to it. */
+const context = isSandboxed ? findSandboxContext() : undefined
+
+/** Node applies no source map to a `vm.Script`. */
 const canUseCache = (): boolean =>
-  !isSandboxed && !process.sourceMapsEnabled && !process.versions.bun && !process.versions.deno
+  isSandboxed
+    ? context !== undefined
+    : !process.sourceMapsEnabled && !process.versions.bun && !process.versions.deno
 
 /** Runs each chunk once. The module cache cannot guarantee that, because `jest.resetModules()` clears it. */
 class ChunkLoader {
@@ -69,14 +74,14 @@ class ChunkLoader {
 
   /** Compiles a chunk without `require`, or returns undefined if that is unnecessary or impossible. */
   #compile(id: string): ChunkFactory | undefined {
-    const isCore = id === this.manifest.core
-    const file = (isCore ? canUseCache() : isSandboxed) ? this.#read(id) : undefined
+    const isCached = id === this.manifest.core && canUseCache()
+    const file = isCached || isSandboxed ? this.#read(id) : undefined
     if (file === undefined) return undefined
     // biome-ignore lint/security/noGlobalEval: Jest's `require` fails between tests, when a client can still use a feature for the first time.
-    if (isSandboxed) return globalThis.eval(`${file.source}\n//# sourceURL=${file.path}`)
+    if (!isCached) return globalThis.eval(`${file.source}\n//# sourceURL=${file.path}`)
     const cache = { directory: compileCacheDirectory(process.env), key: basename(id, '.cjs') }
     this.#coreScript = new CompiledScript(file.path, cache, file.source)
-    return this.#coreScript.run() as ChunkFactory
+    return this.#coreScript.run(context) as ChunkFactory
   }
 
   /** Returns the source of a chunk's factory, with the line numbers of its file. */
