@@ -32,7 +32,7 @@ type Library = Record<'startBroker' | 'startCluster', Start>
 /** Whether a test runner such as Jest has loaded this module into its own `vm` context. */
 const isSandboxed = nodeGlobal !== globalThis
 
-const context = isSandboxed ? findSandboxContext() : undefined
+const context = isSandboxed ? findSandboxContext(globalThis) : undefined
 
 /** Node applies no source map to a `vm.Script`. */
 const canUseCache = (): boolean =>

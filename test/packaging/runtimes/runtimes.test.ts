@@ -45,7 +45,7 @@ async function expectRun(
 
 const tool = (name: string): string => join(TOOLS, '.bin', name)
 
-function expectJest(t: Test, config: object, tests = 6): Promise<void> {
+function expectJest(t: Test, config: object, tests = 6, options: RunOptions = {}): Promise<void> {
   const all = {
     testMatch: ['**/jest.spec.cjs'],
     transform: {},
@@ -57,6 +57,7 @@ function expectJest(t: Test, config: object, tests = 6): Promise<void> {
     t,
     [tool('jest'), '--config', JSON.stringify(all)],
     new RegExp(`Tests: +${tests} passed, ${tests} total`),
+    options,
   )
 }
 
@@ -67,6 +68,26 @@ t.test('Jest with jsdom', (t) =>
 t.test('Jest with global fake timers', (t) =>
   expectJest(t, { fakeTimers: { enableGlobally: true } }),
 )
+
+const REALM = { testMatch: ['**/realm.spec.cjs'] }
+
+t.test('Jest uses the compile cache, also with coverage and leak detection', async (t) => {
+  const env = { XDG_CACHE_HOME: temporaryDirectory(t) }
+  const jsdom = { testEnvironment: join(TOOLS, 'jest-environment-jsdom') }
+  await expectJest(t, { ...REALM, ...jsdom }, 1, { env })
+  t.equal(readdirSync(join(env.XDG_CACHE_HOME, 'samsa/compiled')).length, 1)
+  await expectJest(t, { ...REALM, detectLeaks: true }, 1, { env })
+  for (const coverageProvider of ['babel', 'v8']) {
+    await expectJest(t, { ...REALM, collectCoverage: true, coverageProvider }, 1, { env })
+  }
+})
+
+t.test('Jest compiles the library itself if its context is unknown', async (t) => {
+  const env = { XDG_CACHE_HOME: temporaryDirectory(t) }
+  writeFileSync(join(project, 'no-context.cjs'), "require('node:vm').isContext = () => false")
+  await expectJest(t, { ...REALM, setupFiles: ['./no-context.cjs'] }, 1, { env })
+  t.strictSame(readdirSync(env.XDG_CACHE_HOME), [])
+})
 
 t.test('Jest points to a broker that was not closed', (t) => {
   const spec = "test('leaks', async () => {\n  await require('samsa').startBroker()\n})"
