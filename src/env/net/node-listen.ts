@@ -1,5 +1,4 @@
 import type { Server } from 'node:net'
-import { listenWithoutLookup } from './literal-listen.js'
 import { NetworkError } from './network.js'
 
 export interface ListenAddress {
@@ -24,8 +23,6 @@ export function listen(server: Server, address: ListenAddress): Promise<void> {
   return new Promise((resolve, reject) => {
     // The handler stays: later errors concern single connections that could not be accepted.
     server.on('error', (error) => reject(networkError(error)))
-    server.once('listening', resolve)
-    if (listenWithoutLookup(server, host, port, ipv6Only)) return
-    server.listen({ port, ipv6Only, exclusive: true, ...(host && { host }) })
+    server.listen({ port, ipv6Only, exclusive: true, ...(host && { host }) }, resolve)
   })
 }

@@ -31,18 +31,3 @@ t.test('a host name is resolved', async (t) => {
   t.teardown(() => server.close())
   t.match((server.address() as net.AddressInfo).address, /^(127\.0\.0\.1|::1)$/)
 })
-
-t.test('a loopback address needs no lookup on this Node version, and has a fallback', async (t) => {
-  for (const hasMethod of [true, false]) {
-    const server = create()
-    const original = Reflect.get(server, '_listen2')
-    const changed = (...args: unknown[]) => original.apply(server, args)
-    if (!hasMethod) Object.assign(server, { _listen2: changed })
-    const listening = listen(server, { host: '127.0.0.1', port: 0 })
-    // A lookup is asynchronous.
-    t.equal(server.listening, hasMethod)
-    await listening
-    t.equal((server.address() as net.AddressInfo).address, '127.0.0.1')
-    server.close()
-  }
-})
