@@ -1,0 +1,20 @@
+import type { Writable } from 'node:stream'
+import { RUNTIME } from '../process/runtime.js'
+
+/** The undocumented part of `net.Socket`. */
+interface SocketWithHandle {
+  readonly _handle?: { readonly fd?: unknown } | null
+}
+
+/**
+ * Returns the non-blocking descriptor of a plaintext socket, for writes that bypass the stream. Such a write keeps
+ * its order only while the stream has no write in flight. Do not retain the result: once the socket is destroyed,
+ * the number may belong to another file.
+ *
+ * @returns undefined for TLS, on Windows, Bun and Deno, and if the socket is destroyed or has ended its side
+ */
+export function descriptorOf(socket: Writable): number | undefined {
+  if (RUNTIME !== 'Node' || !socket.writable || 'encrypted' in socket) return undefined
+  const fd = (socket as SocketWithHandle)._handle?.fd
+  return typeof fd === 'number' && fd >= 0 ? fd : undefined
+}
