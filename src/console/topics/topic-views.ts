@@ -1,6 +1,7 @@
 import { configSourceName, describeConfigs } from '../../admin/configs.js'
 import type { Brokers } from '../../client/brokers.js'
 import { fetchMetadata, requireKnown, type TopicMetadata } from '../../client/metadata.js'
+import { isTopicPattern, matchesTopicPattern } from '../../client/topic-selection.js'
 import { ConfigResourceType } from '../../metadata/config/resource.js'
 import { minIsrOf } from '../../observe/inspect/min-isr.js'
 import {
@@ -103,19 +104,8 @@ export async function topicsOverview(
   }
 }
 
-/** Topic names cannot contain `*` or `?`. A regular expression could backtrack for too long. */
-function matchesSearch(name: string, search: string): boolean {
-  if (!/[*?]/.test(search)) return name.includes(search)
-  let [at, next] = [0, 0]
-  let retry: { at: number; readonly next: number } | undefined
-  while (at < name.length) {
-    if (search[next] === '*') retry = { at, next: ++next }
-    else if (search[next] === '?' || search[next] === name[at]) [at, next] = [at + 1, next + 1]
-    else if (retry !== undefined) [at, next] = [++retry.at, retry.next]
-    else return false
-  }
-  return /^\**$/.test(search.slice(next))
-}
+const matchesSearch = (name: string, search: string): boolean =>
+  isTopicPattern(search) ? matchesTopicPattern(name, search) : name.includes(search)
 
 /** @throws KafkaError */
 export async function topicDetail(

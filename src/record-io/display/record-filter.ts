@@ -206,17 +206,33 @@ function fieldFilter(
   const label = part === 'key' ? `${path.trim()} in its key` : path.trim()
   const find = jsonPath(path)
   const scan = fieldScanner(path)
-  const parse = (record: RecordData, decoded?: DecodedParts): readonly Json[] => {
-    const text = decoded?.[part] ?? record[part]?.toString('utf8')
-    const json = text === undefined ? undefined : parsed(text, decoded?.[`${part}Types`])
-    return json === undefined ? [] : find(json)
-  }
   return (record, decoded) => {
     const bytes = decoded?.[part] === undefined ? record[part] : null
-    const found = (bytes && scan?.(bytes)) ?? parse(record, decoded)
+    const found = (bytes && scan?.(bytes)) ?? parsedFields(find, part, record, decoded)
     mismatches?.addLookup(label, found.length > 0)
     return found.some(test)
   }
+}
+
+function parsedFields(
+  find: (json: Json) => readonly Json[],
+  part: 'key' | 'value',
+  record: RecordData,
+  decoded: DecodedParts | undefined,
+): readonly Json[] {
+  const text = decoded?.[part] ?? record[part]?.toString('utf8')
+  const json = text === undefined ? undefined : parsed(text, decoded?.[`${part}Types`])
+  return json === undefined ? [] : find(json)
+}
+
+/** Returns a lookup of the first value that satisfies a condition on a field. It parses the whole part. */
+export function matchingField(
+  condition: Condition,
+  part: 'key' | 'value',
+): (record: RecordData, decoded?: DecodedParts) => Json | undefined {
+  const find = jsonPath(condition.name ?? '')
+  const test = fieldTest(condition, new TypeMismatches())
+  return (record, decoded) => parsedFields(find, part, record, decoded).find(test)
 }
 
 /** Returns a lookup that parses only one top-level field. It returns undefined if the whole value must be parsed. */

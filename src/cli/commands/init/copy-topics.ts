@@ -1,5 +1,6 @@
 import { byName, type ConfigEntry, ConfigSource, describeConfigs } from '../../../admin/configs.js'
 import type { ClusterClient } from '../../../client/cluster-client.js'
+import { hasInternalName } from '../../../client/topic-selection.js'
 import type { TopicSeed } from '../../../harness/seed/seed.js'
 import type { ConfigTable } from '../../../metadata/config/config-def.js'
 import { parseKey } from '../../../metadata/config/parse.js'
@@ -10,9 +11,6 @@ import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
 import { listed } from '../../../util/format.js'
 import { mapInBatches } from '../../../util/map-in-batches.js'
 
-/** The topics of brokers, registries and MirrorMaker, and the usual names of Kafka Connect's. */
-const INTERNAL_TOPIC =
-  /^(__|_schemas$|_schema_encoders$|_dek_registry_keys$|_confluent|_redpanda|mm2-.*\.internal$)|\.checkpoints\.internal$|^(_|docker-)?connect-(configs|offsets|status)$/
 const KNOWN_CONFIGS: ConfigTable = { ...topicConfigs, ...schemaValidationConfigs }
 const REPLICATION_CONFIG = /^min\.insync\.replicas$|\.replication\.throttled\.replicas$/
 const HOURS_CONFIG = /^(retention|segment|segment\.jitter)\.ms$/
@@ -40,7 +38,7 @@ export async function copyTopics(
   const selected: { name: string; partitions: number }[] = []
   for (const { name, isInternal, partitions } of await cluster.topics()) {
     if (name === null || !pattern.test(name)) continue
-    if (isInternal || INTERNAL_TOPIC.test(name)) omit('internal topics', name)
+    if (isInternal || hasInternalName(name)) omit('internal topics', name)
     else if (partitions.length === 0) omit('topics without partitions', name)
     else selected.push({ name, partitions: partitions.length })
   }
