@@ -147,7 +147,6 @@ export class Connection implements SocketListener, LargeRequestReader {
     if (isAtStart && mayLackSizePrefix(bytes)) this.#reportSize(bytes)
     try {
       this.#frames.push(bytes, this.#onFrame)
-      this.socket.free?.(bytes)
       this.#enterIfLarge()
     } catch (error) {
       if (!(error instanceof FrameError)) throw error
@@ -156,6 +155,10 @@ export class Connection implements SocketListener, LargeRequestReader {
       this.#isEnding = true
     }
     this.advance()
+  }
+
+  nextBuffer(): Buffer | undefined {
+    return this.#isEnding ? undefined : this.#frames.unfilled
   }
 
   onDrain(): void {

@@ -13,7 +13,7 @@ const NOTHING = Buffer.alloc(0)
 export class FrameError extends Error {
   constructor(
     message: string,
-    /** The received bytes, starting at the invalid size. */
+    /** A copy of the received bytes, starting at the invalid size. */
     readonly bytes: Buffer,
   ) {
     super(message)
@@ -51,6 +51,15 @@ export class FrameReader {
   /** The received bytes of the incomplete frame, with its size prefix. */
   get unfinished(): Buffer {
     return this.#partial.subarray(0, this.#receivedBytes)
+  }
+
+  /**
+   * The rest of the incomplete frame's buffer, once it has its final size. A chunk that has been read into its start
+   * is not copied.
+   */
+  get unfilled(): Buffer | undefined {
+    if (this.expectedBytes === 0 || this.#partial.length < this.#totalBytes) return undefined
+    return this.#partial.subarray(this.#receivedBytes)
   }
 
   /** Allocates memory for the whole incomplete frame. */
@@ -105,7 +114,11 @@ export class FrameReader {
     if (received > this.#partial.length) {
       this.#grow(Math.min(this.#totalBytes, Math.max(GROWTH * received, MIN_PARTIAL_BYTES)))
     }
-    chunk.copy(this.#partial, this.#receivedBytes, from, to)
+    const partial = this.#partial
+    const isInPlace =
+      chunk.byteOffset + from === partial.byteOffset + this.#receivedBytes &&
+      chunk.buffer === partial.buffer
+    if (!isInPlace) chunk.copy(partial, this.#receivedBytes, from, to)
     this.#receivedBytes = received
   }
 
@@ -132,7 +145,7 @@ export class FrameReader {
         ? 'a raw SASL token has no size prefix'
         : `Invalid receive (size = ${size}, expected 0 to ${this.maxFrameBytes})`
       const reason = foreignProtocol(bytes.subarray(at, at + SIZE_BYTES)) ?? invalidSize
-      throw new FrameError(reason, bytes.subarray(at))
+      throw new FrameError(reason, Buffer.from(bytes.subarray(at)))
     }
     return size
   }

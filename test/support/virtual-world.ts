@@ -9,6 +9,8 @@ import { SocketServer } from '../../src/network/socket-server.js'
 import { ANY_RATE } from './network/any-rate.js'
 
 const START_MS = 1_700_000_000_000
+/** Small enough that most Produce requests need several reads. */
+const LENT_BYTES = 96
 export const LISTENER = 'CONTROLLER'
 
 /** Lets pending promise callbacks run. */
@@ -21,6 +23,10 @@ export class VirtualWorld {
   readonly random: Random = seededRandom(1)
   /** Called after each event, once its immediate effects have run. */
   onEvent = (): void => {}
+
+  constructor() {
+    this.network.lentBytes = LENT_BYTES
+  }
 
   get passedMs(): number {
     return this.clock.now() - START_MS

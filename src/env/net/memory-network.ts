@@ -10,6 +10,8 @@ import {
 } from './network.js'
 
 const FIRST_EPHEMERAL_PORT = 49_152
+/** Overwrites a buffer that a listener has returned. */
+const POISON = 0xdb
 
 type Packet = Buffer | 'end' | 'reset'
 
@@ -34,6 +36,11 @@ interface Host {
 export class MemoryNetwork {
   /** Returns the latency of data that is sent now, in ms. */
   latencyMs: (from: string, to: string) => number = () => 1
+  /**
+   * If set, a listener that borrows its bytes receives them as from a real socket: in its own buffer, or in pieces of
+   * this size that are overwritten when it returns.
+   */
+  lentBytes: number | undefined
   readonly #ports = new Map<string, OpenPort>()
   readonly #cuts = new Set<string>()
   readonly #held = new Set<Link>()
@@ -181,7 +188,7 @@ class Link {
   #lastDueMs = 0
 
   constructor(
-    private readonly network: MemoryNetwork,
+    readonly network: MemoryNetwork,
     private readonly clock: Clock,
     private readonly from: string,
     readonly to: string,
@@ -218,6 +225,9 @@ class MemorySocket implements NetworkSocket {
   peer: MemorySocket | undefined
   #listener: SocketListener | undefined
   readonly #arrived: Packet[] = []
+  /** The listener's buffer for the next read. */
+  #nextBuffer: Buffer | undefined
+  #isLending = false
   #isPaused = false
   #hasEnded = false
   #hasPeerEnded = false
@@ -296,6 +306,8 @@ class MemorySocket implements NetworkSocket {
   }
 
   #deliver(): void {
+    // The listener may resume the socket while it still uses the lent buffer.
+    if (this.#isLending) return
     const listener = this.#listener
     while (listener && !this.#isPaused && !this.#isClosed && this.#arrived.length > 0) {
       const packet = this.#arrived.shift()!
@@ -304,8 +316,24 @@ class MemorySocket implements NetworkSocket {
         this.#hasPeerEnded = true
         listener.onEnd()
         if (this.#hasEnded) this.#close()
+      } else if (listener.nextBuffer && this.link.network.lentBytes !== undefined) {
+        this.#lend(packet, listener)
       } else listener.onData(packet)
     }
+  }
+
+  /** Delivers as much of a packet as fits into one buffer. */
+  #lend(packet: Buffer, listener: SocketListener): void {
+    const own = this.#nextBuffer
+    const piece = packet.subarray(0, own?.length ?? this.link.network.lentBytes)
+    const { length } = piece
+    own?.set(piece)
+    if (length < packet.length) this.#arrived.unshift(packet.subarray(length))
+    this.#isLending = true
+    listener.onData(own?.subarray(0, length) ?? piece)
+    this.#isLending = false
+    piece.fill(POISON)
+    this.#nextBuffer = listener.nextBuffer!()
   }
 
   #close(): void {

@@ -34,8 +34,15 @@ export interface SocketListener {
    * alert; {@link onClose} follows when the client disconnects.
    */
   onInsecure?(error: NetworkError): void
-  /** Receives data. The listener owns the buffer. */
+  /** Receives data. The listener owns the buffer, unless it has {@link nextBuffer}. */
   onData(bytes: Buffer): void
+  /**
+   * Returns where the listener would copy the next bytes, if it knows. The socket may read them into that buffer,
+   * which must remain unused until the next call of {@link onData}.
+   *
+   * A listener with this method only borrows the bytes of `onData`: they may be overwritten as soon as it returns.
+   */
+  nextBuffer?(): Buffer | undefined
   /** Reports that a backlog of writes has been passed to the operating system. */
   onDrain(): void
   /** Reports that the peer has ended its side, after all its data. It may still read. */
@@ -57,8 +64,6 @@ export interface NetworkSocket {
   /** Stops reading, which applies TCP back-pressure to the peer. */
   pause(): void
   resume(): void
-  /** Frees a buffer from `onData`. No view of it may be used afterwards. */
-  free?(bytes: Buffer): void
   /**
    * Queues buffers, which must not change until `done`. Writes in the same tick are combined.
    *

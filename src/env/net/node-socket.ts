@@ -1,5 +1,6 @@
 import type net from 'node:net'
 import { freeChunk } from './free-chunk.js'
+import { lendReads } from './lent-reads.js'
 import type { NetworkAddress, NetworkSocket, SocketListener } from './network.js'
 import { SocketWriter } from './socket-writer.js'
 
@@ -36,6 +37,19 @@ export function forwardEvents(socket: net.Socket, listener: Omit<SocketListener,
   else if (socket.readableEnded) listener.onEnd()
 }
 
+/** Frees each chunk of the stream after a listener has borrowed it, unless another program observes the stream. */
+const freeingChunks = (
+  socket: net.Socket,
+  listener: SocketListener,
+): Omit<SocketListener, 'onDrain'> => ({
+  onData: (bytes) => {
+    listener.onData(bytes)
+    if (socket.listenerCount('data') === 1) freeChunk(bytes)
+  },
+  onEnd: () => listener.onEnd(),
+  onClose: () => listener.onClose(),
+})
+
 /** A socket error is always followed by 'close', which is all that listeners need. */
 const ignore = (): void => {}
 
@@ -70,12 +84,13 @@ export class NodeSocket implements NetworkSocket {
 
   start(listener: SocketListener): void {
     this.#listener = listener
-    forwardEvents(this.socket, listener)
-    this.socket.resume()
-  }
-
-  free(bytes: Buffer): void {
-    freeChunk(bytes)
+    const { socket } = this
+    if (listener.nextBuffer === undefined) forwardEvents(socket, listener)
+    else {
+      forwardEvents(socket, freeingChunks(socket, listener))
+      lendReads(socket, listener)
+    }
+    socket.resume()
   }
 
   pause(): void {

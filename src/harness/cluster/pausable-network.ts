@@ -107,6 +107,7 @@ class PausableSocket implements NetworkSocket {
       onSecured: (certificate) => listener.onSecured?.(certificate),
       onInsecure: (error) => listener.onInsecure?.(error),
       onData: (bytes) => listener.onData(bytes),
+      ...(listener.nextBuffer && { nextBuffer: () => listener.nextBuffer!() }),
       onDrain: () => listener.onDrain(),
       onEnd: () => listener.onEnd(),
       onClose: () => {

@@ -217,6 +217,34 @@ function inMemory() {
   return { network, listenerOf, settle }
 }
 
+t.test('the in-memory network overwrites the bytes that it has lent', async (t) => {
+  const { network, listenerOf, settle } = inMemory()
+  network.lentBytes = 3
+  const own = Buffer.alloc(4)
+  const borrowed: Buffer[] = []
+  const listener = listenerOf('there')
+  const { address } = await network.machine('there').listen('', 0, (socket) =>
+    socket.start({
+      ...listener,
+      onData: (bytes) => {
+        listener.onData(bytes)
+        borrowed.push(bytes)
+      },
+      nextBuffer: () => (borrowed.length === 1 ? own : undefined),
+    }),
+  )
+  const connecting = network.machine('here').connect('there', address.port)
+  await settle()
+  const socket = await connecting
+  socket.write([Buffer.from('abcdefgh')])
+  t.strictSame(await settle(), ['there: abc', 'there: defg', 'there: h'])
+  t.strictSame(
+    borrowed.map((bytes) => bytes.toString('hex')),
+    ['dbdbdb', own.toString('hex'), 'db'],
+  )
+  t.equal(`${own}`, 'defg', "the listener's own buffer keeps its bytes")
+})
+
 t.test('the in-memory network behaves like the system network', async (t) => {
   const { network, listenerOf, settle } = inMemory()
   const [local, remote] = [network.machine('here'), network.machine('there')]
