@@ -37,7 +37,7 @@ const FOLDERS = [
 ]
 /** The same rule for subfolders. The files of the parent folder itself come last. */
 const SUBFOLDERS: Record<string, readonly string[]> = {
-  'src/observe/diagnosis': ['evidence', 'rules', 'checks', 'activity', 'report'],
+  'src/observe/diagnosis': ['evidence', 'rules', 'checks', 'activity', 'topic-clients', 'report'],
   'src/harness': [
     'checks',
     'seed',

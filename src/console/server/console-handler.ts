@@ -17,6 +17,7 @@ import { groupsRoutes } from '../groups/routes.js'
 import { logFilesRoutes } from '../log-files/routes.js'
 import { referenceRoutes } from '../reference/routes.js'
 import { schemasRoutes } from '../schemas/routes.js'
+import { topicClientRoutes } from '../topics/client-routes.js'
 import { topicsRoutes } from '../topics/routes.js'
 import { transactionsRoutes } from '../transactions/routes.js'
 import { type PageFile, PageServer } from './page-server.js'
@@ -71,6 +72,7 @@ const consoleRoutes = (monitor: ProblemMonitor): readonly Route<ConsoleContext>[
   ...groupsRoutes(monitor),
   ...transactionsRoutes(),
   ...topicsRoutes(),
+  ...topicClientRoutes(),
   ...schemasRoutes(),
   ...aclRoutes(),
   ...logFilesRoutes(),

@@ -55,6 +55,8 @@ export class ClientHistory implements RequestObserver {
   /** The creation times of the newest partitions, by name. */
   readonly createdMs = new Map<string, number>()
   tracking: FetchTracking = DEFAULT_TRACKING
+  /** The event with which the recording began, and its monotonic time in ms. */
+  origin: { readonly event: 'start' | 'reset'; readonly atMs: number }
   readonly #sessions = new FetchSessions()
   readonly #byPeer = new WeakMap<Peer, ConnectionHistory>()
   /** The connection limits bound their number. */
@@ -72,7 +74,9 @@ export class ClientHistory implements RequestObserver {
     readonly nodeId: number,
     private readonly clock: Clock,
     readonly mayReadLogs: () => boolean = () => true,
-  ) {}
+  ) {
+    this.origin = { event: 'start', atMs: clock.monotonicMs() }
+  }
 
   get connections(): readonly ConnectionHistory[] {
     return [...this.#closedOthers, ...this.#closedWriters, ...this.#closedReaders, ...this.#open]
@@ -80,6 +84,7 @@ export class ClientHistory implements RequestObserver {
 
   /** Must be called when the broker's contents are replaced. */
   clear(): void {
+    this.origin = { event: 'reset', atMs: this.clock.monotonicMs() }
     this.failures.clear()
     this.members.clear()
     this.discardedWrites.clear()

@@ -41,12 +41,20 @@ export async function groupReads(brokers: Brokers, groupId: string): Promise<Gro
 /** Committed offsets by partition. */
 type Commits = Map<number, number>
 
+interface Member {
+  readonly clientId: string
+  readonly topics: ReadonlySet<string>
+}
+
 /** A snapshot of the groups that read some topics. */
 export class TopicGroups {
   /** The reasons why groups may be missing. */
   readonly warnings: string[] = []
   /** By topic, and then by group id in sorted order. */
   readonly #commits: ReadonlyMap<string, Map<string, Commits>>
+
+  /** By group id, the client id and the topics of each member. */
+  readonly #members = new Map<string, readonly Member[]>()
 
   private constructor(topics: readonly string[]) {
     this.#commits = new Map(topics.map((topic) => [topic, new Map()]))
@@ -69,6 +77,12 @@ export class TopicGroups {
   /** Returns the sorted ids of the groups that subscribe to a topic, or have offsets in it. */
   groupsOf(topic: string): string[] {
     return [...(this.#commits.get(topic)?.keys() ?? [])]
+  }
+
+  /** Returns the client id of each member of a group that subscribes to a topic, or is assigned it. */
+  clientsOf(groupId: string, topic: string): string[] {
+    const members = this.#members.get(groupId) ?? []
+    return members.filter(({ topics }) => topics.has(topic)).map(({ clientId }) => clientId)
   }
 
   /** Returns the {@link groupsOf} a record's topic that have not committed past the record. */
@@ -103,7 +117,12 @@ export class TopicGroups {
     )
   }
 
-  #add(groupId: string, { topics, committed }: GroupReads): void {
+  #add(groupId: string, { description, topics, committed }: GroupReads): void {
+    const members = description.members.map((member) => ({
+      clientId: member.clientId,
+      topics: new Set(topicsOfMember(member)),
+    }))
+    this.#members.set(groupId, members)
     for (const topic of topics) this.#commits.get(topic)?.set(groupId, new Map())
     for (const { topic, partition, offset } of committed) {
       this.#commits.get(topic)?.get(groupId)?.set(partition, offset)

@@ -56,8 +56,13 @@ export const topicCommands: readonly CommandForm[] = [
   {
     words: 'topics describe',
     args: ['TOPIC'],
-    help: 'Show the partitions, replicas and configs of a topic',
-    options: { 'all-configs': { help: 'Include the configs that have their default values' } },
+    help: 'Show the partitions, replicas, configs and clients of a topic',
+    options: {
+      'all-configs': { help: 'Include the configs that have their default values' },
+      clients: {
+        help: 'Include the clients that write and read the topic (default: only on a terminal)',
+      },
+    },
     aliases: {
       ...TOPIC_ALIASES,
       '-a, -c, --all, --configs, --print-all, --print-configs': '--all-configs',
@@ -172,6 +177,16 @@ async function forEachTopic(
 }
 
 async function describeTopic(call: CommandContext): Promise<CommandOutput> {
+  const output = await partitionsAndConfigs(call)
+  // Scripts parse the output, and should not wait for the groups.
+  if (!call.has('clients') && (!call.isTerminal || call.has('json'))) return output
+  const { clientLines, findTopicClients } = await import('./topic-clients.js')
+  if (!call.has('json')) for (const line of output.lines) call.print(line)
+  const clients = await findTopicClients(call, output.json.name)
+  return { json: { ...output.json, clients }, lines: ['', ...clientLines(clients)] }
+}
+
+async function partitionsAndConfigs(call: CommandContext) {
   const topic = await (await call.operations()).topic(call.args[0]!)
   if ('configsDenied' in topic) {
     call.notify(

@@ -8,6 +8,7 @@ import { GlossaryText } from '../components/glossary-text.js'
 import { type Column, Table } from '../components/table.js'
 import { linkTo, navigate } from '../location.js'
 import { CreateTopic } from './create-topic.js'
+import { useClientColumns } from './topic-clients.js'
 
 type Overview = Awaited<ReturnType<typeof topicsOverview>>
 type Topic = Overview['topics'][number]
@@ -72,6 +73,7 @@ export function TopicList() {
     [search, all],
     POLL_MS,
   )
+  const clients = useClientColumns()
   const topics = value?.topics ?? []
   return (
     <>
@@ -99,7 +101,7 @@ export function TopicList() {
       ) : (
         <Table
           label="Topics"
-          columns={columns}
+          columns={[...columns, ...clients.columns]}
           onSorted={setAll}
           count={topics.length}
           rowAt={(index) => topics[index]}
@@ -114,6 +116,7 @@ export function TopicList() {
           <GlossaryText text="A topic has at most as many records as its partitions have offsets. Transaction markers also occupy offsets, and compaction leaves gaps." />
         </small>
       )}
+      {topics.length > 0 && clients.note}
       {value && value.total > topics.length && (
         <small>
           Showing the first {topics.length} of {formatNumber(value.total)} by name. Searching and

@@ -9,6 +9,7 @@ import { Configs } from './configs.js'
 import { TopicGroupList } from './groups.js'
 import { Messages } from './messages.js'
 import { Partitions } from './partitions.js'
+import { TopicClientsLine } from './topic-clients.js'
 
 const POLL_MS = 3000
 const TABS = [
@@ -49,6 +50,7 @@ export function TopicView({ topic, tab, place, kafka }: TopicViewProps) {
         )}
       </header>
       {error && <ErrorAlert error={error} />}
+      {detail && <TopicClientsLine key={topic} topic={topic} />}
       {detail && (
         <Tabs
           label={`Views of ${topic}`}

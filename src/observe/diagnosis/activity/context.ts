@@ -74,7 +74,7 @@ export async function activityContext(evidence: Evidence): Promise<ActivityConte
 }
 
 /** Whether a run is a command such as `samsa groups reset`, which fetches only to compute a lag. */
-const isGroupCommand = ({ first, join, groupId, possibleGroups }: ClientRun): boolean =>
+export const isGroupCommand = ({ first, join, groupId, possibleGroups }: ClientRun): boolean =>
   first.clientId === COMMAND_CLIENT_ID &&
   join === undefined &&
   (groupId !== undefined || possibleGroups.length > 0)

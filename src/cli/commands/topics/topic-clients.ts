@@ -1,0 +1,147 @@
+// The writers and readers in `samsa topics describe`. A failure to find them never fails the command.
+
+import type { BrokerTopicClients } from '../../../console/topics/client-routes.js'
+import { httpGet } from '../../../env/net/http-get.js'
+import type { Timer } from '../../../env/time/clock.js'
+import { CONSOLE_PATH } from '../../../harness/control/endpoint.js'
+import {
+  groupLimitations,
+  groupReaders,
+} from '../../../observe/diagnosis/topic-clients/group-readers.js'
+import { mergeReaders } from '../../../observe/diagnosis/topic-clients/merge-readers.js'
+import {
+  coverageSentences,
+  readerDetails,
+  readerName,
+  type TopicClients,
+  writerDetails,
+} from '../../../observe/diagnosis/topic-clients/model.js'
+import { TopicGroups } from '../../../observe/inspect/topic-groups.js'
+import { formatDuration } from '../../../util/format.js'
+import type { CommandContext } from '../../context/command.js'
+import { path } from '../../context/control-client.js'
+import { cell } from '../../terminal/table.js'
+import { findConsole } from '../common/find-console.js'
+
+/** Maximum time in ms for the console, which loads on its first request. */
+const CONSOLE_TIMEOUT_MS = 2000
+/** Maximum time in ms for querying the groups over the Kafka protocol. */
+const GROUPS_TIMEOUT_MS = 500
+/** Replaces both with `--clients`. */
+const REQUESTED_TIMEOUT_MS = 30_000
+const LABEL_WIDTH = 'Written by: '.length
+const NO_CONSOLE =
+  'no samsa console with a client history was found. For samsa in a container, pass its console port with --control'
+const NO_TOKEN = 'the console requires a token. Pass the one from its URL with --control-token'
+const ONLY_VISIBLE = 'Groups that this user may not describe are not listed.'
+
+export interface DescribedClients extends Omit<TopicClients, 'readers'> {
+  /** Null if they are unknown. */
+  readonly readers: TopicClients['readers'] | null
+}
+
+export async function findTopicClients(
+  call: CommandContext,
+  topic: string,
+): Promise<DescribedClients> {
+  let found: BrokerTopicClients
+  try {
+    found = await withTimeout(call, CONSOLE_TIMEOUT_MS, (signal) =>
+      queryConsole(call, topic, signal),
+    )
+  } catch (error) {
+    const limitations = [
+      `The writers and the consumers without a group are unknown: ${messageOf(error)}.`,
+    ]
+    return withGroups(call, topic, { writers: null, readers: null, period: null, limitations })
+  }
+  const { writers, readers, period, limitations } = found
+  if (!found.hasOtherBrokers) return { writers, readers, period, limitations }
+  const remaining = limitations.filter((each) => !found.groupLimitations.includes(each))
+  return withGroups(call, topic, { writers, readers, period, limitations: remaining })
+}
+
+async function queryConsole(
+  call: CommandContext,
+  topic: string,
+  signal: AbortSignal,
+): Promise<BrokerTopicClients> {
+  const access = await findConsole(call)
+  if (access === undefined) throw new Error(NO_CONSOLE)
+  const { origin, token } = access
+  const url = `${origin}${CONSOLE_PATH}/api${path`/topics/${topic}/clients`}`
+  const headers: Record<string, string> =
+    token === undefined ? {} : { authorization: `Bearer ${token}` }
+  const { status, body } = await httpGet(url, headers, signal)
+  if (status === 401) throw new Error(NO_TOKEN)
+  // A broker of an earlier release lacks the route.
+  if (status === 404) throw new Error(NO_CONSOLE)
+  if (status !== 200) throw new Error(`the console at ${origin} returned status ${status}`)
+  const json = JSON.parse(body)
+  if (!Array.isArray(json.readers)) throw new Error(NO_CONSOLE)
+  return json
+}
+
+/** Adds the groups that the Kafka protocol reports. */
+async function withGroups(
+  call: CommandContext,
+  topic: string,
+  known: DescribedClients,
+): Promise<DescribedClients> {
+  const load = async () => TopicGroups.load((await call.kafka()).brokers, [topic])
+  try {
+    const groups = await withTimeout(call, GROUPS_TIMEOUT_MS, load)
+    return {
+      ...known,
+      readers: mergeReaders([...(known.readers ?? []), ...groupReaders(groups, topic)]),
+      limitations: [...known.limitations, ONLY_VISIBLE, ...groupLimitations(groups)],
+    }
+  } catch (error) {
+    const limitation = `The groups could not be listed: ${messageOf(error)}.`
+    return { ...known, limitations: [...known.limitations, limitation] }
+  }
+}
+
+const messageOf = (error: unknown): string => (error as Error).message
+
+/** @param defaultMs the timeout without `--clients` */
+async function withTimeout<T>(
+  call: CommandContext,
+  defaultMs: number,
+  work: (signal: AbortSignal) => Promise<T>,
+): Promise<T> {
+  const isRequested = call.has('clients')
+  const timeoutMs = isRequested ? REQUESTED_TIMEOUT_MS : defaultMs
+  const advice = isRequested ? '' : '. Use --clients to wait longer'
+  const abort = new AbortController()
+  let timer: Timer | undefined
+  const timeout = new Promise<never>((_, reject) => {
+    timer = call.clock.after(timeoutMs, () => {
+      reject(new Error(`the query timed out after ${formatDuration(timeoutMs)}${advice}`))
+      abort.abort()
+    })
+  })
+  try {
+    return await Promise.race([work(abort.signal), timeout])
+  } finally {
+    timer?.cancel()
+  }
+}
+
+export function clientLines(clients: DescribedClients): readonly string[] {
+  const writers = clients.writers?.map((each) => withDetails(each.client, writerDetails(each)))
+  const readers = clients.readers?.map((each) => withDetails(readerName(each), readerDetails(each)))
+  return [
+    ...labelled('Written by:', writers),
+    ...labelled('Read by:', readers),
+    ...coverageSentences(clients),
+  ].map(cell)
+}
+
+const withDetails = (name: string, details: string): string =>
+  details === '' ? name : `${name} (${details})`
+
+function labelled(label: string, items: readonly string[] = ['unknown']): readonly string[] {
+  const lines = items.length === 0 ? ['none'] : items
+  return lines.map((line, index) => (index === 0 ? label : '').padEnd(LABEL_WIDTH) + line)
+}
