@@ -244,11 +244,12 @@ export class Partition {
     const { leadership, pause } = this
     if (pause.end) return pause.end.then(() => this.prepare(records, size, acks, nowMs, behindMs))
     if (acks === -1) leadership.requireInSync()
-    const { validation, compressionLevel } = this.#settings
+    const { validation, compressionLevel, schemaChecks } = this.#settings
     const messageTimestampAfterMaxMs = validation.messageTimestampAfterMaxMs + behindMs
     const config = behindMs === 0 ? validation : { ...validation, messageTimestampAfterMaxMs }
     const rules = { topicPartition: this.name, config, nowMs }
-    return prepareBatch(this.#options.executor, records, size, rules, compressionLevel)
+    const hasSchemas = schemaChecks.length > 0
+    return prepareBatch(this.#options.executor, records, size, rules, compressionLevel, hasSchemas)
   }
 
   /**

@@ -9,6 +9,11 @@ export type Chunks = Iterable<Buffer> | AsyncIterable<Buffer>
 export interface Codec {
   compress(bytes: Buffer, level: number | undefined): Buffer
   decompress(bytes: Buffer, maxBytes: number): Buffer
+  /**
+   * Decompresses without allocating, and returns the size of the result. Returns undefined for any input that it
+   * leaves to {@link decompress}, which includes all that are malformed or do not fit.
+   */
+  decompressInto?(bytes: Buffer, output: Buffer): number | undefined
   /** Compresses a stream in bounded memory. */
   compressStream(chunks: Chunks, level: number | undefined): Chunks
   /** Decompresses in bounded memory. The caller enforces `maxBytes` on the total. */

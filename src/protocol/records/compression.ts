@@ -107,6 +107,17 @@ export function decompress(
 }
 
 /**
+ * Like {@link decompress}, but writes into `output` and returns the size of the result.
+ *
+ * @returns undefined if the caller must use `decompress`: the codec or runtime does not support this, or the input is
+ *   unusual, malformed or too large
+ * @throws KafkaError UNSUPPORTED_COMPRESSION_TYPE
+ */
+export function decompressInto(type: number, bytes: Buffer, output: Buffer): number | undefined {
+  return codecOf(type).decompressInto?.(bytes, output)
+}
+
+/**
  * Like {@link decompress}, but in bounded memory.
  *
  * @throws KafkaError as {@link decompress}, with the limit {@link MAX_BATCH_CONTENT_BYTES}

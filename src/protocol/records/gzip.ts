@@ -1,3 +1,4 @@
+import { gunzipInto } from '../../env/reused-zlib.js'
 import { createGunzip, createGzip, gunzipSync, gzipSync } from '../../env/zlib.js'
 import type { Codec } from './codec.js'
 import { corrupt, TooLargeError } from './record-error.js'
@@ -33,15 +34,21 @@ export const gzip: Codec = {
     }
   },
 
+  decompressInto: (bytes, output) =>
+    declaredSize(bytes) < output.length ? gunzipInto(bytes, output) : undefined,
+
   compressStream: (chunks, level = DEFAULT_LEVEL) => pipeThrough(createGzip({ level }), chunks),
 
   decompressStream: (bytes) =>
     decompressThrough(createGunzip({ chunkSize: STREAM_CHUNK_BYTES }), bytes),
 }
 
+/** Reads the decompressed size of the last member from the trailer. */
+const declaredSize = (bytes: Buffer): number =>
+  bytes.length < 4 ? 0 : bytes.readUInt32LE(bytes.length - 4)
+
 /** Sizes the output buffer from the gzip trailer, so that one zlib call usually suffices. */
 function chunkSizeFor(bytes: Buffer): number {
-  const declared = bytes.length < 4 ? 0 : bytes.readUInt32LE(bytes.length - 4)
-  const plausible = Math.min(declared + 1, MAX_RATIO * bytes.length, MAX_CHUNK_BYTES)
+  const plausible = Math.min(declaredSize(bytes) + 1, MAX_RATIO * bytes.length, MAX_CHUNK_BYTES)
   return Math.max(plausible, MIN_CHUNK_BYTES)
 }

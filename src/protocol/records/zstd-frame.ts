@@ -7,6 +7,8 @@ export interface ZstdFrame {
   readonly maxSize: number
   /** The decompressed size in bytes, if declared. Streaming encoders omit it. */
   readonly contentSize: number | undefined
+  /** The maximum distance of a back-reference, in bytes. */
+  readonly windowSize: number
 }
 
 const MAGIC = 0xfd2fb528
@@ -78,7 +80,12 @@ function readFrame(bytes: Buffer, start: number): ZstdFrame {
   if (contentSize !== undefined && contentSize > maxSize) {
     throw corrupt('zstd frame is shorter than its declared content size')
   }
-  return { bytes: bytes.subarray(start, at), maxSize: contentSize ?? maxSize, contentSize }
+  return {
+    bytes: bytes.subarray(start, at),
+    maxSize: contentSize ?? maxSize,
+    contentSize,
+    windowSize,
+  }
 }
 
 function contentSizeBytes(flag: number, singleSegment: boolean): number {

@@ -20,6 +20,8 @@ export interface ZstdBackend {
    * @throws KafkaError CORRUPT_MESSAGE
    */
   decompress(frame: ZstdFrame, maxBytes: number): Buffer | undefined
+  /** See `Codec.decompressInto`. */
+  decompressInto(frame: ZstdFrame, output: Buffer): number | undefined
   /** @throws KafkaError CORRUPT_MESSAGE */
   decompressStream(frame: ZstdFrame): Chunks
 }
@@ -225,6 +227,20 @@ export const wasmZstd: ZstdBackend = {
       if (size === DESTINATION_TOO_SMALL && capacity < maxSize) return undefined
       if (size < 0) throw malformed(size)
       return read(target, size)
+    } finally {
+      release()
+    }
+  },
+
+  decompressInto({ bytes, maxSize }, output) {
+    const { instance, allocate, write, release } = leaseDecoder()
+    try {
+      const capacity = Math.min(maxSize, output.length)
+      const target = allocate(capacity)
+      const size = instance.ZSTD_decompress(target, capacity, write(bytes), bytes.length)
+      if (size < 0) return undefined
+      output.set(new Uint8Array(instance.memory.buffer, target, size))
+      return size
     } finally {
       release()
     }

@@ -1,3 +1,4 @@
+import { zstdDecompressInto } from '../../env/reused-zlib.js'
 import { nativeZstd } from '../../env/zlib.js'
 import { type Codec, join } from './codec.js'
 import { corrupt, TooLargeError } from './record-error.js'
@@ -17,6 +18,8 @@ const DEFAULT_LEVEL = 3
 /** Used to size the output buffer for a frame that does not declare its content size. */
 const TYPICAL_RATIO = 6
 const MAX_CHUNK_BYTES = 1024 * 1024
+/** A reused context keeps a buffer for the largest window that it has seen. Levels up to 19 stay within this. */
+const MAX_REUSED_WINDOW_BYTES = 8 * 1024 * 1024
 
 const node = nativeZstd!
 const withLevel = (level: number): object => ({
@@ -39,6 +42,14 @@ const nodeZstd: ZstdBackend = {
       if (exceedsMaxOutput(cause)) return undefined
       throw corrupt(`Failed to decompress zstd frame: ${(cause as Error).message}`)
     }
+  },
+
+  decompressInto({ bytes, contentSize, windowSize }, output) {
+    if (windowSize > MAX_REUSED_WINDOW_BYTES) return undefined
+    const size = zstdDecompressInto(bytes, output)
+    if (contentSize !== undefined) return size
+    // With the buffer of an earlier frame, the context accepts references beyond this frame's window.
+    return size !== undefined && size <= windowSize ? size : undefined
   },
 
   decompressStream: ({ bytes }) =>
@@ -66,6 +77,13 @@ export function zstdCodec(backend: ZstdBackend): Codec {
       return join(parts)
     },
 
+    decompressInto(bytes, output) {
+      const frame = onlyFrame(bytes)
+      if (frame === undefined || (frame.contentSize ?? 0) >= output.length) return undefined
+      const size = backend.decompressInto(frame, output)
+      return size !== undefined && hasSize(frame, size) ? size : undefined
+    },
+
     async *decompressStream(bytes, maxBytes) {
       for (const frame of framesWithin(bytes, maxBytes)) {
         let size = 0
@@ -87,8 +105,20 @@ function framesWithin(bytes: Buffer, maxBytes: number): ZstdFrame[] {
   return frames
 }
 
-function checkSize({ contentSize, maxSize }: ZstdFrame, size: number): void {
-  if (size > maxSize || size < (contentSize ?? 0)) {
-    throw corrupt('zstd frame does not match its declared size')
+/** Returns undefined unless the bytes are one well-formed frame, as clients write it. */
+function onlyFrame(bytes: Buffer): ZstdFrame | undefined {
+  try {
+    const frames = zstdFrames(bytes)
+    return frames.length === 1 ? frames[0] : undefined
+  } catch {
+    return undefined
   }
+}
+
+function hasSize({ contentSize = 0, maxSize }: ZstdFrame, size: number): boolean {
+  return size >= contentSize && size <= maxSize
+}
+
+function checkSize(frame: ZstdFrame, size: number): void {
+  if (!hasSize(frame, size)) throw corrupt('zstd frame does not match its declared size')
 }

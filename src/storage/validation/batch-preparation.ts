@@ -1,6 +1,8 @@
 import type { Executor, Job } from '../../env/threads/executor.js'
 import { KafkaError } from '../../protocol/errors.js'
-import { MAX_BUFFERED_BYTES } from '../../protocol/records/compression.js'
+import { once } from '../../protocol/once.js'
+import { CompressionType, compressionType, HEADER_SIZE } from '../../protocol/records/batch.js'
+import { decompressInto, MAX_BUFFERED_BYTES } from '../../protocol/records/compression.js'
 import { TooLargeError } from '../../protocol/records/record-error.js'
 import { RejectionError } from '../../protocol/rejection.js'
 import {
@@ -24,7 +26,7 @@ export interface PreparedBatch {
   readonly records: Buffer
   /** The timestamp that the broker assigned, or -1 if the records keep their own. */
   readonly logAppendTimeMs: number
-  /** The uncompressed records, if they were validated on the event loop. */
+  /** The uncompressed records, if the caller requested them and they were validated on the event loop. */
   readonly content?: Buffer
 }
 
@@ -62,6 +64,7 @@ export const prepareRecords: Job<BatchToPrepare, PreparedRecords> = {
  *
  * @param records starts with a batch of `size` bytes, as `validateRequest` found; modified in place
  * @param compressionLevel for the topic's codec; the codec's default if undefined
+ * @param needsContent whether the caller reads the result's `content`
  * @throws KafkaError (or rejects with it) INVALID_RECORD, MESSAGE_TOO_LARGE, CORRUPT_MESSAGE,
  *   UNKNOWN_SERVER_ERROR for malformed compressed data; {@link RecordValidationError} for individual
  *   records; ExecutorFullError
@@ -72,10 +75,11 @@ export function prepareBatch(
   size: number,
   rules: RecordRules,
   compressionLevel: number | undefined,
+  needsContent = false,
 ): PreparedBatch | Promise<PreparedBatch> {
   const batch = checkBatch(records, size, rules)
   return (
-    prepareInline(batch, rules, compressionLevel) ??
+    prepareInline(batch, rules, compressionLevel, needsContent) ??
     prepareInWorker(executor, { batch, rules, compressionLevel })
   )
 }
@@ -85,19 +89,37 @@ function prepareInline(
   batch: Buffer,
   rules: RecordRules,
   compressionLevel: number | undefined,
+  needsContent: boolean,
 ): PreparedBatch | undefined {
   if (!canReadInline(batch)) return undefined
   const { compressionType, maxMessageBytes } = rules.config
-  const maxBytes = mustRebuild(batch, rules)
+  const rebuilds = mustRebuild(batch, rules)
+  const maxBytes = rebuilds
     ? maxInlineCompressionBytes(compressionType!, compressionLevel)
     : Number.POSITIVE_INFINITY
-  const content = contentOf(batch, Math.min(maxBytes, MAX_INLINE_DECOMPRESSED_BYTES))
+  const borrowed = rebuilds ? undefined : borrowContent(batch)
+  const content = borrowed ?? contentOf(batch, Math.min(maxBytes, MAX_INLINE_DECOMPRESSED_BYTES))
   if (content === undefined || content.length > maxBytes) return undefined
   const validated = applyRules(batch, checkContent(batch, content, rules), rules)
   const { records, logAppendTimeMs, rebuildAs } = validated
-  if (rebuildAs === undefined) return { records, logAppendTimeMs, content }
+  if (rebuildAs === undefined) {
+    if (!needsContent) return { records, logAppendTimeMs }
+    return { records, logAppendTimeMs, content: borrowed ? Buffer.from(borrowed) : content }
+  }
   const rebuilt = rebuildBatch(validated, maxMessageBytes, compressionLevel, content)
   return { records: rebuilt, logAppendTimeMs }
+}
+
+/** Holds the records of one batch at a time, while it is validated synchronously. */
+const sharedContent = once(() => Buffer.allocUnsafeSlow(MAX_INLINE_DECOMPRESSED_BYTES))
+
+/** Decompresses a batch into a buffer that the next call overwrites. Returns undefined if it needs `contentOf`. */
+function borrowContent(batch: Buffer): Buffer | undefined {
+  const type = compressionType(batch, 0)
+  if (type === CompressionType.NONE) return undefined
+  const output = sharedContent()
+  const size = decompressInto(type, batch.subarray(HEADER_SIZE), output)
+  return size === undefined ? undefined : output.subarray(0, size)
 }
 
 async function prepareInWorker(executor: Executor, input: BatchToPrepare): Promise<PreparedBatch> {

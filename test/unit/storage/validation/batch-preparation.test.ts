@@ -1,15 +1,23 @@
 import t from 'tap'
+import { seededRandom } from '../../../../src/env/random.js'
 import { type Executor, inlineExecutor } from '../../../../src/env/threads/executor.js'
 import {
   CompressionType,
   compressionType,
+  HEADER_SIZE,
   TimestampType,
 } from '../../../../src/protocol/records/batch.js'
+import { buildBatch, updateChecksum } from '../../../../src/protocol/records/index.js'
+import { recordBytes } from '../../../../src/protocol/records/record.js'
 import {
+  MAX_INLINE_DECOMPRESSED_BYTES,
   MAX_INLINE_PLAIN_BYTES,
   MAX_INLINE_PLAIN_RECORDS,
 } from '../../../../src/storage/inline-limits.js'
-import { prepareBatch } from '../../../../src/storage/validation/batch-preparation.js'
+import {
+  prepareBatch,
+  prepareRecords,
+} from '../../../../src/storage/validation/batch-preparation.js'
 import { batchOf, START_MS } from '../../../support/storage/storage-fixture.js'
 
 const CONFIG = {
@@ -66,3 +74,54 @@ t.test('a plain batch goes to a thread when it has many records, or very large o
   t.equal(await jobsFor(Array<string>(MAX_INLINE_PLAIN_RECORDS + 1).fill('')), 1)
   t.equal(await jobsFor(['x'.repeat(MAX_INLINE_PLAIN_BYTES)]), 1)
 })
+
+const RULES = { topicPartition: 'pets-0', config: CONFIG, nowMs: START_MS }
+
+const compressedBatch = (compression: CompressionType, values: readonly Buffer[]): Buffer =>
+  buildBatch({ compression, records: values.map((value) => ({ value, timestamp: START_MS })) })
+
+for (const codec of ['GZIP', 'ZSTD'] as const) {
+  t.test(`${codec}: damaged and oversized batches have the outcome of a new context`, async (t) => {
+    const random = seededRandom(1)
+    const outcomeOf = (prepare: () => unknown): Promise<string> =>
+      Promise.resolve()
+        .then(prepare)
+        .then(
+          () => 'accepted',
+          (error) => `${error.code} ${error.message}`,
+        )
+    const outcomes: string[] = []
+    const expected: string[] = []
+    for (let index = 0; index < 200; index++) {
+      const size = index % 50 === 0 ? MAX_INLINE_DECOMPRESSED_BYTES : random.int(3000)
+      const values = [Buffer.alloc(size, random.bytes(50)), random.bytes(random.int(50))]
+      const batch = compressedBatch(CompressionType[codec], values)
+      if (random.int(2) === 0) {
+        batch[HEADER_SIZE + random.int(batch.length - HEADER_SIZE)] = random.int(256)
+        updateChecksum(batch, 0)
+      }
+      const job = { batch: Buffer.from(batch), rules: RULES, compressionLevel: undefined }
+      expected.push(await outcomeOf(() => prepareRecords.run(job)))
+      outcomes.push(
+        await outcomeOf(() => prepareBatch(inlineExecutor, batch, batch.length, RULES, undefined)),
+      )
+    }
+    t.strictSame(outcomes, expected)
+    t.ok(new Set(outcomes).size > 3, 'there are several kinds of errors')
+  })
+
+  t.test(`${codec}: the content for schema validation outlives the next batch`, async (t) => {
+    const batches = ['cat', 'dog'].map((pet) =>
+      compressedBatch(CompressionType[codec], [Buffer.from(pet)]),
+    )
+    const prepared = await Promise.all(
+      batches.map((batch) =>
+        prepareBatch(inlineExecutor, batch, batch.length, RULES, undefined, true),
+      ),
+    )
+    t.strictSame(
+      prepared.map(({ content }) => content),
+      batches.map((batch) => recordBytes(batch, 0)),
+    )
+  })
+}
