@@ -30,7 +30,7 @@ const SUMMARIES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'Work with any Kafka cluster:': {
     topics: 'List, describe, create, alter and delete topics',
     'produce, consume': 'Write records, and print them as they arrive',
-    records: 'Show and search the records of a topic',
+    records: 'Show and search the records of one or more topics',
     schemas: 'List, register, check and delete schemas',
     'export, import': 'Copy the records of a topic to or from a file',
     'generate, resend': 'Produce test data, or resend dead letters',

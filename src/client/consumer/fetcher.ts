@@ -65,7 +65,10 @@ export class Fetcher {
   /** @throws KafkaError if a partition has had no leader for too long */
   sendRequests(): void {
     const nowMs = this.brokers.clock.monotonicMs()
-    const due = this.subscription.positions.filter(({ retryAtMs }) => retryAtMs <= nowMs)
+    const { positions, list } = this.subscription
+    const due = positions.filter(
+      ({ topic, retryAtMs }) => retryAtMs <= nowMs && !list?.hasFailed(topic),
+    )
     for (const [leader, own] of groupBy(due, (each) => this.subscription.leaderOf(each))) {
       const unknown = own.filter(({ needsLookup }) => needsLookup)
       if (typeof leader !== 'number') this.#fail(own, leader)
@@ -211,7 +214,10 @@ export class Fetcher {
     this.needsMetadata = true
     for (const position of positions) {
       position.retryAtMs = this.brokers.clock.monotonicMs() + RETRY_BACKOFF_MS
-      if (this.subscription.has(position)) this.failures.add(partitionName(position), error)
+      if (!this.subscription.has(position)) continue
+      this.subscription.checkTopic(position.topic, () =>
+        this.failures.add(partitionName(position), error),
+      )
     }
   }
 }

@@ -148,7 +148,7 @@ export class GroupMember {
 
   async #commit(): Promise<void> {
     if (this.settings.commitIntervalMs === undefined) return
-    const positions = this.subscription.positions.filter(({ isUncommitted }) => isUncommitted)
+    const positions = this.subscription.uncommitted
     const offsets = positions.map(({ topic, partition, offset, leaderEpoch }) => {
       const topicId = this.subscription.topicId(topic)
       return { topic, topicId, partition, offset: offset!, leaderEpoch }
@@ -213,12 +213,13 @@ export class GroupMember {
 
   #accept(assignment: Buffer): void {
     const topics = assignment.length === 0 ? [] : decodeAssignment(assignment).assignedPartitions
+    const uncommitted = new Set(this.subscription.uncommitted)
     const revoked = this.subscription.assign(
       topics.flatMap(({ topic, partitions }) =>
         partitions.map((partition) => ({ topic, partition })),
       ),
     )
-    const lost = revoked.filter(({ isUncommitted }) => isUncommitted)
+    const lost = revoked.filter((each) => uncommitted.has(each))
     if (this.settings.commitIntervalMs === undefined || lost.length === 0) return
     const places = lost.map((each) => `${partitionName(each)} at offset ${each.offset}`)
     this.failures.warnOnce(

@@ -28,8 +28,8 @@ export const EMPTY_BACKOFF_MS = 250
 /** The approximate size of a record's objects, in addition to its content. */
 export const RECORD_OVERHEAD_BYTES = 400
 
-/** Called for each record and its batch, in offset order. Return false to stop. */
-export type Visit = (batch: Buffer, at: number, record: LogRecord) => boolean
+/** Called for each record and its batch, in offset order. Return false to stop, or `pause` to pause now. */
+export type Visit = (batch: Buffer, at: number, record: LogRecord) => boolean | 'pause'
 /** Awaited between fetches and within large responses, for back-pressure. */
 export type Pause = () => Promise<void>
 
@@ -42,7 +42,7 @@ export interface ScanOptions {
   readonly times?: TimeRange | undefined
   /** Continues with `read_uncommitted` at the last stable offset. */
   readonly passesOpenTransactions?: boolean
-  readonly maxFetchBytes?: number
+  readonly maxFetchBytes?: number | undefined
   /** Receives the offsets that were deleted before the scan reached them. */
   readonly onDeleted?: (range: OffsetRange) => void
   /** By default, a damaged batch is an error. */
@@ -76,9 +76,13 @@ export class PartitionScan {
     let visited = 0
     for await (const fetched of this.responses()) {
       for (const [batch, at, record] of fetched) {
-        if (!visit(batch, at, record)) return false
+        const next = visit(batch, at, record)
+        if (!next) {
+          this.lastEpoch = fetched.leaderEpoch
+          return false
+        }
         const yielded = budget.spend(contentBytes(record) + RECORD_OVERHEAD_BYTES)
-        if (yielded === undefined && ++visited % RECORDS_PER_PAUSE !== 0) continue
+        if (next === true && yielded === undefined && ++visited % RECORDS_PER_PAUSE !== 0) continue
         await yielded
         await pause?.()
       }

@@ -12,19 +12,28 @@ import {
 } from '../metadata.js'
 import { PartitionPosition } from './partition-position.js'
 
+/** Topics of which some can fail, while the consumer continues with the others. */
+export interface TopicList {
+  /** Omits the topics that have failed. */
+  fetchMetadata(brokers: ClusterClient): Promise<readonly TopicMetadata[]>
+  hasFailed(topic: string): boolean
+  /** @throws the error, if it ends the consumer */
+  fail(topic: string, error: unknown): void
+}
+
 export interface SubscriptionSettings {
-  /** A topic name, or a pattern. */
-  readonly topics: string | RegExp
+  /** A topic name, a pattern, or a list. */
+  readonly topics: string | RegExp | TopicList
   readonly includesInternalTopics?: boolean
   readonly mayCreateTopic?: boolean
   /** Restricts a consumer without a group to one partition. */
   readonly partition?: number | undefined
-  /** Start offsets or special ListOffsets timestamps, by partition. */
-  readonly starts?: ReadonlyMap<number, bigint> | undefined
+  /** Start offsets or special ListOffsets timestamps, by partition name. */
+  readonly starts?: ReadonlyMap<string, bigint> | undefined
   /** The leader epochs at those offsets, with which a truncation is detected. */
-  readonly startEpochs?: ReadonlyMap<number, number>
-  /** The id that the topic had when the caller looked up its offsets. */
-  readonly topicId?: string
+  readonly startEpochs?: ReadonlyMap<string, number>
+  /** The ids that the topics had when the caller looked up their offsets. */
+  readonly topicIds?: ReadonlyMap<string, string>
   readonly warn: (message: string) => void
 }
 
@@ -64,6 +73,14 @@ export class Subscription {
     return [...this.#positions.values()]
   }
 
+  /** Omits the start of a topic that has failed before its first fetch, because its commit would fail too. */
+  get uncommitted(): readonly PartitionPosition[] {
+    return this.positions.filter(
+      ({ topic, isUncommitted, endOffset }) =>
+        isUncommitted && !(endOffset === undefined && this.list?.hasFailed(topic)),
+    )
+  }
+
   get errors(): ReadonlyMap<string, KafkaError> {
     return this.#errors
   }
@@ -73,6 +90,21 @@ export class Subscription {
     const only = this.settings.partition
     const all = [...this.#topics.values()].flatMap(({ partitions }) => [...partitions.values()])
     return all.filter(({ partition }) => partition === (only ?? partition))
+  }
+
+  get list(): TopicList | undefined {
+    const { topics } = this.settings
+    return typeof topics === 'object' && 'fetchMetadata' in topics ? topics : undefined
+  }
+
+  /** Runs a check, whose error ends the consumer, or with a {@link TopicList} only the topic. */
+  checkTopic(topic: string, check: () => void): void {
+    try {
+      check()
+    } catch (error) {
+      if (this.list === undefined) throw error
+      this.list.fail(topic, error)
+    }
   }
 
   has(position: PartitionPosition): boolean {
@@ -93,6 +125,7 @@ export class Subscription {
   async fetchMetadata(brokers: ClusterClient): Promise<readonly TopicMetadata[]> {
     const { topics, mayCreateTopic, includesInternalTopics } = this.settings
     if (typeof topics === 'string') return brokers.topics([topics], mayCreateTopic)
+    if ('fetchMetadata' in topics) return topics.fetchMetadata(brokers)
     return (await brokers.topics()).filter(
       ({ name, isInternal }) => topics.test(name!) && (includesInternalTopics || !isInternal),
     )
@@ -134,7 +167,7 @@ export class Subscription {
   #updateTopic(metadata: TopicMetadata): void {
     const { topicId } = metadata
     const name = metadata.name!
-    const formerId = this.topicId(name) ?? this.settings.topicId ?? topicId
+    const formerId = this.topicId(name) ?? this.settings.topicIds?.get(name) ?? topicId
     const isRecreated = isOtherTopicId(formerId, topicId)
     if (isRecreated || !this.#topics.has(name)) {
       // A group starts in a recreated topic as in any other: at its offsets, or by its reset policy.
@@ -154,13 +187,13 @@ export class Subscription {
 
   #add(partition: TopicPartition): void {
     const { initialCount = 0, isRecreated = false } = this.#topics.get(partition.topic) ?? {}
-    const given = isRecreated ? undefined : this.settings.starts?.get(partition.partition)
+    const given = isRecreated ? undefined : this.settings.starts?.get(partitionName(partition))
     // All records of a partition that appears later are new.
     const isNew = this.#topics.has(partition.topic) && partition.partition >= initialCount
     const position = new PartitionPosition(partition, given ?? (isNew ? EARLIEST : undefined))
     position.isRewound = isRecreated
     if (!isRecreated)
-      position.leaderEpoch = this.settings.startEpochs?.get(position.partition) ?? -1
+      position.leaderEpoch = this.settings.startEpochs?.get(partitionName(partition)) ?? -1
     this.#positions.set(partitionName(partition), position)
   }
 }

@@ -140,15 +140,23 @@ export class TopicConsumer {
     const subscription = this.#subscription
     const isFirst = subscription.names === undefined
     subscription.update(found)
-    const errors = [...subscription.errors.values()]
-    this.#fetcher.needsMetadata = errors.length > 0
-    if (errors.length === 0) this.#failures.clear('metadata')
-    // A topic that is being created is no reason for a warning.
-    for (const error of errors) if (!isFirst || !isTemporary(error)) this.#onMetadataError(error)
+    const { errors, list } = subscription
+    this.#fetcher.needsMetadata = errors.size > 0
+    // The topics of a list fail separately.
+    const subjectOf = (topic: string): string => (list ? `metadata of ${topic}` : 'metadata')
+    if (list || errors.size === 0) this.#failures.clear('metadata')
+    for (const { name } of list ? found : []) {
+      if (!errors.has(name!)) this.#failures.clear(subjectOf(name!))
+    }
+    for (const [topic, error] of errors) {
+      // A topic that is being created is no reason for a warning.
+      if (isFirst && isTemporary(error)) continue
+      subscription.checkTopic(topic, () => this.#failures.add(subjectOf(topic), error))
+    }
     if (this.#member !== undefined) return
     subscription.assign(subscription.partitions)
     const { topics, partition } = this.settings
-    if (partition !== undefined && errors.length === 0 && this.positions.length === 0) {
+    if (partition !== undefined && !list && errors.size === 0 && this.positions.length === 0) {
       this.#failures.warnOnce(`${topics} has no partition ${partition}`)
     }
   }

@@ -113,12 +113,18 @@ export class TopicReader {
    * @param range must end at or before an end offset that {@link offsetsAt} has returned
    * @returns false if the visitor has stopped the read
    */
-  async read(range: OffsetRange, visit: Visit, pause?: Pause): Promise<boolean> {
+  async read(
+    range: OffsetRange,
+    visit: Visit,
+    pause?: Pause,
+    maxFetchBytes?: number,
+  ): Promise<boolean> {
     const { isolation, onDamage, warn } = this.options
     const scan = new PartitionScan(this.brokers, range, {
       topicId: this.topicId,
       isolation,
       times: testedRange(this.options.times),
+      maxFetchBytes,
       onDamage,
       onDeleted: (deleted) => warn(deletionWarning(deleted)),
     })

@@ -110,7 +110,10 @@ export class DisturbedRun {
   }
 
   /** Checks that a disturbance justifies the exit code and every line on stderr. */
-  checkMessages({ exitCode, stderr }: CommandProcess, successCodes = [0]): void {
+  checkMessages(
+    { exitCode, stderr }: Pick<CommandProcess, 'exitCode' | 'stderr'>,
+    successCodes = [0],
+  ): void {
     const lines = stderr.split('\n').filter((line) => line.startsWith('samsa: '))
     const accepted = [...this.#warnings.values()]
     if (!successCodes.includes(exitCode!)) {

@@ -4,6 +4,7 @@ import { ciOrSoak } from '../../support/soak.js'
 import { CommandCluster } from './cluster.js'
 import { HARMLESS, OUTAGES, READ_FAULTS, TOPIC_CHANGES, WRITE_FAULTS } from './disturbances.js'
 import { simulatePacedWrite } from './paced-writes.js'
+import { UNREADABLE_TOPICS } from './several-topics.js'
 import { simulateCommand } from './simulation.js'
 
 const { source, ranges } = selectSeeds({
@@ -25,7 +26,14 @@ t.test(`commands are exact or report the difference, seeds ${from} to ${to}`, as
   }
   t.strictSame(failures, [])
   if (source !== 'fixed') return
-  const names = [HARMLESS, OUTAGES, READ_FAULTS, TOPIC_CHANGES, WRITE_FAULTS].flatMap(Object.keys)
+  const names = [
+    HARMLESS,
+    OUTAGES,
+    READ_FAULTS,
+    TOPIC_CHANGES,
+    WRITE_FAULTS,
+    UNREADABLE_TOPICS,
+  ].flatMap(Object.keys)
   const unseen = names.filter((name) => !seen.has(name))
   t.strictSame(unseen, [], 'the seeds include every disturbance')
 })

@@ -3,6 +3,7 @@ import { CommandCluster } from './cluster.js'
 import { simulatePacedWrite } from './paced-writes.js'
 import { simulatePosition } from './positions.js'
 import { READ_COMMANDS, simulateRead } from './reads.js'
+import { simulateSeveralTopics } from './several-topics.js'
 import { simulateWrite, WRITE_COMMANDS } from './writes.js'
 
 const COMMANDS = [...Object.keys(READ_COMMANDS), ...Object.keys(WRITE_COMMANDS)]
@@ -10,6 +11,8 @@ const COMMANDS = [...Object.keys(READ_COMMANDS), ...Object.keys(WRITE_COMMANDS)]
 const POSITION_INTERVAL = 5
 /** One in this number of seeds also runs a paced write. */
 const PACED_INTERVAL = 4
+/** One in this number of seeds also reads several topics. */
+const SEVERAL_INTERVAL = 5
 
 /**
  * Runs one command with generated options and disturbances. Consecutive seeds run different commands.
@@ -29,5 +32,6 @@ export async function simulateCommand(seed: number, isVaried = true): Promise<st
   const events = await run((cluster) => simulate(cluster, name))
   if (isVaried && seed % POSITION_INTERVAL === 0) events.push(...(await run(simulatePosition)))
   if (isVaried && seed % PACED_INTERVAL === 0) events.push(...(await run(simulatePacedWrite)))
+  if (isVaried && seed % SEVERAL_INTERVAL === 1) events.push(...(await run(simulateSeveralTopics)))
   return events
 }

@@ -124,7 +124,7 @@ t.test('a mistake gets the nearest spelling or the equivalent', async (t) => {
     'topics -X pass=secret': '--command-config FILE',
     'consume t -b -e': 'reading starts at the beginning by default',
     'records t -g g': 'use samsa consume TOPIC --group GROUP',
-    'consume -t a -t b': 'specify only one TOPIC',
+    'produce -t a -t b': 'specify only one TOPIC',
     'produce -v x': "missing required argument 'TOPIC'",
     '-P -t t data.txt': 'use --file FILE',
     'reset list': 'too many arguments',

@@ -23,9 +23,9 @@ import { localSchemaOptions } from '../common/record-options.js'
 import { ExportText } from './export-text.js'
 import type { RecordPrinter } from './record-printer.js'
 import { parseRange, reportMistakes } from './record-range.js'
-import { selectRecords, type TopicRanges } from './record-reader.js'
+import { selectRecords } from './record-reader.js'
 import { FILTER_OPTIONS } from './record-selector.js'
-import { openReader, openTransactionsIn, resolveRanges } from './topic-ranges.js'
+import { openReader, openTransactionsIn, resolveRanges, type TopicRanges } from './topic-ranges.js'
 
 /** Maximum number of characters per write, apart from the last line. */
 const CHUNK_LENGTH = 8_000_000

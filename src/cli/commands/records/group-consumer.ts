@@ -4,11 +4,12 @@ import { END, FIRST } from '../../../admin/position.js'
 import type { Delivery } from '../../../client/consumer/fetcher.js'
 import type { PartitionPosition } from '../../../client/consumer/partition-position.js'
 import { TopicConsumer } from '../../../client/consumer/topic-consumer.js'
-import type { TopicReader } from '../../../client/consumer/topic-reader.js'
 import { EARLIEST, LATEST } from '../../../client/list-offsets.js'
 import { isStdoutFile } from '../../../env/process/stdout-file.js'
+import { partitionName } from '../../../protocol/topic-partition.js'
 import { addToMessage, withAdvice } from '../../../util/error-message.js'
 import { counted } from '../../../util/format.js'
+import { groupBy } from '../../../util/group-by.js'
 import { samsaCommand, shellOption } from '../../../util/shell-quote.js'
 import type { CommandContext } from '../../context/command.js'
 import { UsageError } from '../../parsing/usage.js'
@@ -17,6 +18,7 @@ import { consumerSettings } from './follow-topic.js'
 import type { LimitedOutput } from './limited-output.js'
 import type { RecordRange } from './record-range.js'
 import type { PartitionRange } from './topic-ranges.js'
+import type { OpenTopics } from './topic-set.js'
 
 const MEMBERSHIP = {
   groupInstanceId: null,
@@ -44,23 +46,27 @@ export function resetTimestamp({ from, shift, until = END }: RecordRange): bigin
 export class GroupConsumer {
   readonly #groupId: string
   readonly #consumer: TopicConsumer
+  /** By partition name: the start without a committed offset, and the end unless it follows. */
+  readonly #ranges: ReadonlyMap<string, PartitionRange>
   #isStopped = false
   #hasAssignment = false
   #interruptPoll = (): void => {}
 
-  /** @param ranges by partition: the start without a committed offset, and the end unless it follows */
   constructor(
     private readonly call: CommandContext,
-    private readonly reader: TopicReader,
+    private readonly topics: OpenTopics,
     private readonly resetTo: bigint,
-    private readonly ranges: readonly PartitionRange[],
     private readonly follows: boolean,
   ) {
+    const ranges = topics.opened.flatMap((each) => each.ranges)
+    this.#ranges = new Map(ranges.map((each) => [partitionName(each), each]))
     this.#groupId = call.value('group')!
-    this.#consumer = new TopicConsumer(reader.brokers, {
-      ...consumerSettings(reader),
+    this.#consumer = new TopicConsumer(topics.brokers, {
+      ...consumerSettings(topics),
       resetTo: () => resetTo,
-      starts: new Map(ranges.map((each) => [each.partition, BigInt(Math.min(each.from, each.to))])),
+      starts: new Map(
+        ranges.map((each) => [partitionName(each), BigInt(Math.min(each.from, each.to))]),
+      ),
       retriesForever: follows,
       fetchesInRounds: !follows,
       group: { ...MEMBERSHIP, groupId: this.#groupId },
@@ -107,10 +113,12 @@ export class GroupConsumer {
   async #consume(output: LimitedOutput): Promise<void> {
     const mayPrint = (): boolean =>
       !this.#isStopped && !output.isFull && !this.#consumer.isRebalancing
+    const { set } = this.topics
     await output.print([])
-    while (!this.#isStopped && !output.isFull) {
+    while (!this.#isStopped && !output.isFull && !set.isExhausted) {
       for (const delivery of await this.#poll()) {
-        if (mayPrint()) await output.printDelivery(delivery, mayPrint)
+        if (!mayPrint()) break
+        await set.attempt(delivery.position.topic, () => output.printDelivery(delivery, mayPrint))
       }
       if (this.#consumer.isRebalancing) continue
       if (!this.#hasAssignment) this.#reportUnusedStart()
@@ -128,33 +136,45 @@ export class GroupConsumer {
   }
 
   get #isAtEnd(): boolean {
-    const { ranges } = this
     if (this.follows) return false
-    return this.#consumer.positions.every(({ partition, offset, isRewound, endOffset }) => {
+    return this.#consumer.positions.every((position) => {
+      const { topic, offset, isRewound, endOffset } = position
+      if (this.topics.set.hasFailed(topic)) return true
       // Only a Fetch response shows that a committed offset is in range.
       if (offset === undefined || endOffset === undefined) return false
-      return offset >= (isRewound ? endOffset : (ranges[partition]?.to ?? 0))
+      return (
+        offset >= (isRewound ? endOffset : (this.#ranges.get(partitionName(position))?.to ?? 0))
+      )
     })
   }
 
   /** kcat starts at its `-o` even if the group has offsets. */
   #reportUnusedStart(): void {
-    const hasOffsets = this.#consumer.positions.some(({ committed }) => committed !== undefined)
-    if (!hasOffsets || !this.call.has('from')) return
-    const command = this.#resetCommand([`--to ${this.resetTo === LATEST ? 'latest' : 'earliest'}`])
-    this.call.notify(
-      `group ${this.#groupId} resumes at its committed offsets, and --from applies only to partitions without one. To move the group, stop its members and run: ${command}`,
-    )
+    if (!this.call.has('from')) return
+    const resumed = this.#consumer.positions.filter(({ committed }) => committed !== undefined)
+    const to = `--to ${this.resetTo === LATEST ? 'latest' : 'earliest'}`
+    for (const topic of new Set(resumed.map((each) => each.topic))) {
+      this.call.notify(
+        `group ${this.#groupId} resumes at its committed offsets, and --from applies only to partitions without one. To move the group, stop its members and run: ${this.#resetCommand(topic, [to])}`,
+      )
+    }
   }
 
   async #reportOtherMembers(): Promise<void> {
-    const { positions } = this.#consumer
-    const { partitionCount, options } = this.reader
-    if (positions.length >= partitionCount) return
-    await this.reader.requireSameTopic()
-    options.warn(
-      `read ${positions.length} of the ${partitionCount} partitions to their end, because other members of group ${this.#groupId} have the rest`,
-    )
+    const { set, opened, options } = this.topics
+    const positions = groupBy(this.#consumer.positions, ({ topic }) => topic)
+    for (const { reader } of opened) {
+      const { topic } = reader.options
+      const count = positions.get(topic)?.length ?? 0
+      if (count >= reader.partitionCount || set.hasFailed(topic)) continue
+      await set.attempt(topic, async () => {
+        await reader.requireSameTopic()
+        const partitions = set.isSeveral ? `partitions of ${topic}` : 'partitions'
+        options.warn(
+          `read ${count} of the ${reader.partitionCount} ${partitions} to their end, because other members of group ${this.#groupId} have the rest`,
+        )
+      })
+    }
   }
 
   async #close(): Promise<void> {
@@ -169,16 +189,16 @@ export class GroupConsumer {
     }
   }
 
-  #commitAdvice({ partition, offset }: PartitionPosition): string {
-    const command = this.#resetCommand([`--partition ${partition}`, `--to ${offset}`])
+  #commitAdvice({ topic, partition, offset }: PartitionPosition): string {
+    const command = this.#resetCommand(topic, [`--partition ${partition}`, `--to ${offset}`])
     return `To commit partition ${partition} once the group is empty, run: ${command}`
   }
 
-  #resetCommand(options: readonly string[]): string {
-    const { call, reader } = this
+  #resetCommand(topic: string, options: readonly string[]): string {
+    const { call } = this
     const given = CONNECTION_OPTIONS.filter((name) => call.has(name))
     const connection = given.map((name) => shellOption(`--${name}`, call.value(name)!))
-    const topic = shellOption('--topic', reader.options.topic)
-    return samsaCommand('groups reset', [this.#groupId], [topic, ...options, ...connection])
+    const all = [shellOption('--topic', topic), ...options, ...connection]
+    return samsaCommand('groups reset', [this.#groupId], all)
   }
 }

@@ -5,21 +5,25 @@ import { isHeapNearlyFull } from '../../../env/process/heap.js'
 import { recordView } from '../../../observe/inspect/record-view.js'
 import { type RecordModel, recordModel } from '../../../operations/models.js'
 import type { DecodedRecord } from './record-decoder.js'
-import type { RecordSelector } from './record-selector.js'
+import type { RecordSelector, TopicSelector } from './record-selector.js'
+import type { OpenTopics } from './topic-set.js'
 
 /** Maximum number of offsets per step when reading backwards. */
 const MAX_STEP = 50_000
 
 /** Returns the newest selected records in timestamp order. @throws KafkaError */
 export async function lastRecords(
-  reader: TopicReader,
-  ranges: readonly OffsetRange[],
+  { set, opened }: OpenTopics,
   selector: RecordSelector,
   count: number,
 ): Promise<readonly DecodedRecord[]> {
   let records: readonly DecodedRecord[] = []
-  for (const range of ranges) {
-    records = mergeNewest(records, await readBackward(reader, range, selector, count), count)
+  for (const { reader, ranges } of opened) {
+    for (const range of ranges) {
+      const read = () => readBackward(reader, range, selector.of(range.topic), count)
+      const found = await set.attempt(range.topic, read)
+      if (found?.length) records = mergeNewest(records, found, count)
+    }
   }
   return records
 }
@@ -28,7 +32,7 @@ export async function lastRecords(
 async function readBackward(
   reader: TopicReader,
   { topic, partition, from: start, to: end }: OffsetRange,
-  { select, mayMatch }: RecordSelector,
+  { select, mayMatch }: TopicSelector,
   count: number,
 ): Promise<readonly DecodedRecord[]> {
   let newest: readonly DecodedRecord[] = []

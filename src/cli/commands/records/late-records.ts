@@ -13,6 +13,7 @@ export function countingLateRecords(
   if (fromMs === undefined || untilMs !== undefined) return printer
   let count = 0
   return {
+    ...printer,
     add: (records) => {
       for (const { model } of records) if (!isInRange(times, model.timestampMs)) count++
       return printer.add(records)

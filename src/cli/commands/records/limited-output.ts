@@ -32,8 +32,13 @@ export class LimitedOutput {
     return this.count >= this.max
   }
 
+  /** The number of records that the output still accepts. */
+  get capacity(): number {
+    return this.max - this.count
+  }
+
   async print(selected: readonly DecodedRecord[]): Promise<void> {
-    const shown = selected.slice(0, this.max - this.count)
+    const shown = selected.slice(0, this.capacity)
     // Formatting all records of `--last` at once would double their memory.
     let at = 0
     do {
@@ -47,19 +52,20 @@ export class LimitedOutput {
 
   /** Prints a range. If the read fails, the records before the failure are still printed. */
   async printRange(reader: TopicReader, range: OffsetRange): Promise<void> {
+    const { mayMatch } = this.selector.of(range.topic)
     const visit: Visit = (batch, at, record) => {
       // Looking for one more match could scan the whole topic, so any unread record counts.
       this.isTruncated ||= this.isFull
       if (this.isTruncated) return false
-      if (this.selector.mayMatch(record)) {
+      if (mayMatch(record)) {
         this.#pending.push(recordModel(recordView(range.topic, range.partition, batch, at, record)))
       }
       return true
     }
     try {
-      await reader.read(range, visit, () => this.#flush())
+      await reader.read(range, visit, () => this.#flush(range.topic))
     } catch (error) {
-      await this.#flush()
+      await this.#flush(range.topic)
       // The records that cannot be read are not needed.
       if (!this.isFull) throw error
       this.isTruncated = true
@@ -79,7 +85,7 @@ export class LimitedOutput {
       const offset = nextOffset
       // If the output fails, no later step may pass its records.
       nextOffset = position.offset!
-      await this.#flush()
+      await this.#flush(topic)
       if (this.isFull) position.moveTo(this.#lastOffset + 1)
       else if (offset > position.offset!) position.moveTo(offset, records.leaderEpoch)
       bytes = 0
@@ -102,7 +108,8 @@ export class LimitedOutput {
     await finishStep()
   }
 
-  async #flush(): Promise<void> {
-    for await (const chunk of this.selector.select(this.#pending.splice(0))) await this.print(chunk)
+  async #flush(topic: string): Promise<void> {
+    const { select } = this.selector.of(topic)
+    for await (const chunk of select(this.#pending.splice(0))) await this.print(chunk)
   }
 }

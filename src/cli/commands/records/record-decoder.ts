@@ -38,29 +38,54 @@ export interface DecodedRecord {
   readonly messages: Readonly<Record<`${Part}Message`, string | undefined>>
 }
 
-/** Decodes keys and values with local schema files, or with the registered schemas that they reference. */
-export class RecordDecoder {
+/** The local schema files and the registry, which all topics of a command share. */
+export class SchemaSources {
   #store: Promise<SchemaStore> | undefined
-  readonly #failedParts = new Set<Part>()
-  #hasReportedLong = false
-  #firstPlain: RecordModel | undefined
-  #hasSerialized = false
 
   private constructor(
     private readonly call: CommandContext,
-    private readonly local: Readonly<Record<Part, LocalSchema | undefined>>,
-    private readonly isRaw: boolean,
+    readonly local: Readonly<Record<Part, LocalSchema | undefined>>,
   ) {}
 
   /** @throws Error if a schema file is invalid */
-  static async open(call: CommandContext, isRaw: boolean): Promise<RecordDecoder> {
+  static async open(call: CommandContext): Promise<SchemaSources> {
     const hasProto = PARTS.some((part) => isProto(call.value(`${part}-schema`)))
     if (call.has('proto-path') && !hasProto) {
       throw new UsageError('--proto-path requires a .proto file in --value-schema or --key-schema')
     }
     const local = { key: await localSchema(call, 'key'), value: await localSchema(call, 'value') }
-    return new RecordDecoder(call, local, isRaw)
+    return new SchemaSources(call, local)
   }
+
+  store(): Promise<SchemaStore> {
+    this.#store ??= openSchemaStore(this.call)
+    return this.#store
+  }
+
+  async close(): Promise<void> {
+    await (await this.#store?.catch(() => undefined))?.formats.close()
+  }
+}
+
+export interface DecoderOptions {
+  readonly topic: string
+  /** Whether to leave keys and values undecoded. */
+  readonly isRaw: boolean
+  readonly notify: (message: string) => void
+}
+
+/** Decodes the keys and values of one topic, with local schema files or the schemas that they reference. */
+export class RecordDecoder {
+  readonly #failedParts = new Set<Part>()
+  #hasReportedLong = false
+  #firstPlain: RecordModel | undefined
+  #hasSerialized = false
+
+  constructor(
+    private readonly call: CommandContext,
+    private readonly sources: SchemaSources,
+    private readonly options: DecoderOptions,
+  ) {}
 
   /**
    * Makes no request unless a record references a schema.
@@ -70,12 +95,13 @@ export class RecordDecoder {
   async decode(models: readonly RecordModel[]): Promise<readonly DecodedRecord[]> {
     const records = models.map(recordData)
     const texts = async (part: Part): Promise<readonly (DecodedText | undefined)[]> => {
-      if (this.isRaw) return []
-      const results = await (this.local[part]?.decode(records, part) ?? this.#lookUp(records, part))
+      if (this.options.isRaw) return []
+      const results = await (this.sources.local[part]?.decode(records, part) ??
+        this.#lookUp(records, part))
       return results.map((result, i) => result && this.#jsonOf(result, part, models[i]!))
     }
     const [keys, values] = [await texts('key'), await texts('value')]
-    if (this.local.value === undefined)
+    if (this.sources.local.value === undefined)
       this.#reportPlain(
         models[records.findIndex(isPlainValue)],
         values.some((each) => each && 'json' in each),
@@ -88,12 +114,8 @@ export class RecordDecoder {
 
   /** Tests whether {@link decode} would neither change nor report a record. */
   ignores(record: RecordData): boolean {
-    if (this.local.key !== undefined || this.#firstPlain === undefined) return false
+    if (this.sources.local.key !== undefined || this.#firstPlain === undefined) return false
     return encodedData(record, 'key') === undefined && encodedData(record, 'value') === undefined
-  }
-
-  async close(): Promise<void> {
-    await (await this.#store?.catch(() => undefined))?.formats.close()
   }
 
   async #lookUp(
@@ -102,14 +124,13 @@ export class RecordDecoder {
   ): Promise<readonly (DecodedText | undefined)[]> {
     const encoded = records.map((record) => encodedData(record, part))
     if (encoded.every((each) => each === undefined)) return []
-    this.#store ??= openSchemaStore(this.call)
-    const { schemas, formats } = await this.#store
+    const { schemas, formats } = await this.sources.store()
     try {
       const withTypes = this.call.has(part === 'key' ? 'key-filter' : 'filter')
       const results = await decodedData(
         schemas,
         formats,
-        `${this.call.args[0]}-${part}`,
+        `${this.options.topic}-${part}`,
         encoded,
         withTypes,
       )
@@ -129,18 +150,18 @@ export class RecordDecoder {
     this.#hasSerialized ||= hasSerialized
     if (!this.#firstPlain || !this.#hasSerialized) return
     const { partition, offset } = this.#firstPlain
-    this.call.notify(
+    this.options.notify(
       `the value at partition ${partition}, offset ${offset} has no schema, unlike others; schema registry deserializers reject such records`,
     )
   }
 
   /** Reports 8-byte data that was decoded although its schema is not registered for the topic. */
   #reportLongs(results: readonly (DecodedData | undefined)[], part: Part): void {
-    const subject = `${this.call.args[0]}-${part}`
+    const subject = `${this.options.topic}-${part}`
     const found = results.find((each) => each && 'json' in each && each.schema.subject !== subject)
     if (found === undefined || this.#hasReportedLong) return
     this.#hasReportedLong = true
-    this.call.notify(
+    this.options.notify(
       `8-byte ${part}s are decoded with schema ${found.schema.id}, but may be 64-bit integers that only start like its id; use --raw to see the bytes`,
     )
   }
@@ -150,7 +171,7 @@ export class RecordDecoder {
     if ('json' in result) return { ...result, json: result.json.replace(STRING_OR_SPACE, '$1') }
     if (this.#failedParts.has(part)) return result
     this.#failedParts.add(part)
-    this.call.notify(
+    this.options.notify(
       `cannot decode the ${part} at partition ${partition}, offset ${offset}: ${result.problem}; such records are shown and filtered as raw bytes`,
     )
     return result

@@ -2,7 +2,8 @@
 
 import type { RecordQuery } from '../../../admin/views.js'
 import { unknownPartitionError } from '../../../client/cluster-client.js'
-import { deletionWarning, type TopicReader } from '../../../client/consumer/topic-reader.js'
+import { deletionWarning, TopicReader } from '../../../client/consumer/topic-reader.js'
+import { TopicGoneError } from '../../../client/metadata.js'
 import { isRetriable } from '../../../client/retry.js'
 import { MAX_RECORDS } from '../../../harness/control/models.js'
 import { DEFAULT_MAX_RECORDS } from '../../../operations/models.js'
@@ -15,21 +16,19 @@ import { notifyRepeated } from '../common/common-options.js'
 import { lastRecords } from './last-records.js'
 import { countingLateRecords } from './late-records.js'
 import { LimitedOutput } from './limited-output.js'
+import { type OnRangeError, printMerged } from './merged-read.js'
 import { type RecordPrinter, recordPrinter, streamPrinter } from './record-printer.js'
 import { parseRange, type RecordRange, reportMistakes, timesOf } from './record-range.js'
+import { FILTER_OPTIONS, RecordSelector, type SelectorMode } from './record-selector.js'
+import { DetailFinder } from './result-details.js'
 import {
-  FILTER_OPTIONS,
-  openSelector,
-  type RecordSelector,
-  type SelectorMode,
-} from './record-selector.js'
-import {
-  openReader,
   openTransactionsIn,
-  type PartitionRange,
   type ReadReports,
+  readOptions,
   resolveRanges,
+  type TopicRanges,
 } from './topic-ranges.js'
+import { type OpenTopics, TopicSet } from './topic-set.js'
 
 /** `--last` holds its records in memory. */
 const MAX_LAST = 1_000_000
@@ -49,12 +48,7 @@ const SCAN_OPTIONS = [...FILTER_OPTIONS, 'follow', 'last', 'all', 'format', 'num
 const HOW_TO_CONTINUE =
   'use --all for all records, --max N for another limit, or --last N for the newest'
 
-export interface TopicRanges {
-  readonly reader: TopicReader
-  readonly ranges: readonly PartitionRange[]
-}
-
-interface ReadMode extends SelectorMode, ReadReports {
+interface ReadMode extends Omit<SelectorMode, 'isSeveral'>, ReadReports {
   /** Whether all matches are wanted, unless a limit is specified. */
   readonly isUnlimited: boolean
   /** The ranges to read, if the caller has resolved them. */
@@ -63,6 +57,7 @@ interface ReadMode extends SelectorMode, ReadReports {
 
 interface Reading extends ReadMode {
   readonly call: CommandContext
+  readonly set: TopicSet
   readonly range: RecordRange
   readonly selector: RecordSelector
   readonly printer: RecordPrinter
@@ -114,10 +109,12 @@ async function readSelected(
   const times = mode.topic?.reader.options.times ?? timesOf(range)
   const printer = mode.follows ? output : countingLateRecords(call, times, output)
   reportMistakes(call, range)
-  const selector = await openSelector(call, mode)
-  const reading: Reading = { ...mode, call, range, selector, printer }
+  const set = new TopicSet(call, mode.topic ? [mode.topic.reader.options.topic] : call.args)
+  const selector = await RecordSelector.open(call, { ...mode, isSeveral: set.isSeveral })
+  const reading: Reading = { ...mode, call, set, range, selector, printer }
   const isScan =
     mode.isUnlimited ||
+    set.isSeveral ||
     SCAN_OPTIONS.some((name) => call.has(name)) ||
     range.until !== undefined ||
     !isUnsignedInteger(call.value('from') ?? '0')
@@ -141,13 +138,29 @@ function checkOptions(call: CommandContext): void {
   notifyRepeated(call, ['partition', 'key'])
 }
 
-async function openRanges(reading: Reading): Promise<TopicRanges> {
-  const { call, range, topic, follows, warn } = reading
-  if (topic !== undefined) return topic
-  const reader = await openReader(call, range, reading)
-  const ranges = await resolveRanges(reader, range)
+/** @param awaitsLeadersLater whether to omit the partitions without a leader, as a group that follows does */
+async function openTopics(reading: Reading, awaitsLeadersLater = false): Promise<OpenTopics> {
+  const { call, set, range, topic, follows, warn } = reading
+  if (topic !== undefined) {
+    return { brokers: topic.reader.brokers, options: topic.reader.options, set, opened: [topic] }
+  }
+  const options = readOptions(call, range, reading)
+  const { brokers } = await call.kafka()
+  const open = async (name: string, omitsLeaderless: boolean): Promise<TopicRanges> => {
+    for (;;) {
+      const reader = await TopicReader.open(brokers, { ...options, topic: name, omitsLeaderless })
+      try {
+        return { reader, ranges: await resolveRanges(reader, range) }
+      } catch (error) {
+        if (!awaitsLeadersLater || !isRetriable(error)) throw error
+        warn(`${(error as Error).message}; retrying`)
+      }
+    }
+  }
+  const opened = await set.open({ partition: range.partition, follows, awaitsLeadersLater, open })
+  const ranges = opened.flatMap((each) => each.ranges)
   if (!follows) for (const stop of openTransactionsIn(ranges)) warn(`the read of ${stop}`)
-  return { reader, ranges }
+  return { brokers, options, set, opened }
 }
 
 /** Prints the first records of each partition. @returns whether records were left out */
@@ -161,7 +174,7 @@ async function printFirstRecords(reading: Reading): Promise<boolean> {
 }
 
 async function fetchFirst(reading: Reading, max: number): Promise<boolean> {
-  const { reader, ranges } = await openRanges(reading)
+  const { reader, ranges } = (await openTopics(reading)).opened[0]!
   let isTruncated = false
   for (const range of ranges) {
     const output = new LimitedOutput(reading.selector, reading.printer, max)
@@ -193,7 +206,7 @@ async function queryControlApi(reading: Reading, max: number): Promise<boolean |
   })
   if (result === undefined) return undefined
   await reportOmissions(api, reading, query)
-  for await (const chunk of selector.select(result.records)) await printer.add(chunk)
+  for await (const chunk of selector.of(topic).select(result.records)) await printer.add(chunk)
   for (const [partition, shown] of groupBy(result.records, (record) => record.partition)) {
     if (shown.length < max) continue
     const from = shown.at(-1)!.offset + 1
@@ -232,33 +245,52 @@ function limitOf({ call, isUnlimited }: Reading): number {
   return call.integer('max') ?? (wantsAll ? Number.POSITIVE_INFINITY : DEFAULT_MAX_RECORDS)
 }
 
+/** Adds the details of each result, where the output of several topics has a place for them. */
+function detailedPrinter({ call, set, selector, printer }: Reading): RecordPrinter {
+  if (!printer.showsDetails) return printer
+  const details = new DetailFinder(call, set, selector)
+  return { ...printer, add: async (records) => printer.add(await details.addTo(records)) }
+}
+
 /** Prints the selected records, up to a total. @returns whether records were left out */
 async function scan(reading: Reading): Promise<boolean> {
-  const { call, selector, printer, follows, isUnlimited } = reading
+  const { call, set, selector, follows, isUnlimited } = reading
   const max = limitOf(reading)
   const last = call.integer('last', MAX_LAST)
-  const output = new LimitedOutput(selector, printer, max)
+  const output = new LimitedOutput(selector, detailedPrinter(reading), max)
   if (call.has('group')) await printAsGroup(reading, output)
   else if (follows) await printAndFollow(reading, output, last)
-  else await printRanges(reading, await openRanges(reading), output, last)
+  else {
+    const onError: OnRangeError = async (_, { topic }, error) => set.fail(topic, error)
+    await printExisting(reading, await openTopics(reading), output, last, onError)
+  }
   if (!output.isTruncated || follows || isUnlimited) return false
   if (call.has('num')) return true
-  call.notify(`the output stops at ${max} records, before the end of the topic; ${HOW_TO_CONTINUE}`)
+  const end = `the end of the ${set.isSeveral ? 'topics' : 'topic'}`
+  call.notify(`the output stops at ${max} records, before ${end}; ${HOW_TO_CONTINUE}`)
   return true
 }
 
-async function printRanges(
-  { selector, isUnlimited }: Reading,
-  { reader, ranges }: TopicRanges,
+async function printExisting(
+  { selector, isUnlimited, follows }: Reading,
+  topics: OpenTopics,
   output: LimitedOutput,
   last: number | undefined,
+  onError: OnRangeError,
 ): Promise<void> {
-  if (last !== undefined) return output.print(await lastRecords(reader, ranges, selector, last))
+  if (last !== undefined) return output.print(await lastRecords(topics, selector, last))
   await output.print([])
+  if (topics.set.isSeveral) return printMerged(topics.opened, selector, output, onError)
+  const { reader, ranges } = topics.opened[0]!
   for (const range of ranges) {
-    // Only `samsa records` reports whether a limit has left records out.
-    if (isUnlimited ? output.isFull : output.isTruncated) return
-    await output.printRange(reader, range)
+    // Only a bounded `samsa records` reports whether a limit has left records out.
+    if (isUnlimited || follows ? output.isFull : output.isTruncated) return
+    try {
+      await output.printRange(reader, range)
+    } catch (error) {
+      await onError(reader, range, error)
+      if (error instanceof TopicGoneError) return
+    }
   }
 }
 
@@ -267,30 +299,18 @@ async function printAndFollow(
   output: LimitedOutput,
   last: number | undefined,
 ): Promise<void> {
-  const { followTopic } = await import('./follow-topic.js')
-  const { reader, ranges } = await openRanges(reading)
-  await output.print(await lastRecords(reader, ranges, reading.selector, last ?? 0))
-  await followTopic(reader, ranges, output, last !== undefined)
+  const { followTopics } = await import('./follow-topic.js')
+  const topics = await openTopics(reading)
+  await followTopics(topics, output, (onError) =>
+    printExisting(reading, topics, output, last, onError),
+  )
 }
 
 async function printAsGroup(reading: Reading, output: LimitedOutput): Promise<void> {
   const { GroupConsumer, resetTimestamp } = await import('./group-consumer.js')
   const { call, range, follows } = reading
   const resetTo = resetTimestamp(range)
-  const { reader, ranges } = await (follows ? openAvailableRanges(reading) : openRanges(reading))
-  await new GroupConsumer(call, reader, resetTo, ranges, follows).run(output)
-}
-
-/** Omits the partitions without a leader, for which a group that follows waits without a limit. */
-async function openAvailableRanges(reading: Reading): Promise<TopicRanges> {
-  const { call, range, warn } = reading
-  for (;;) {
-    const reader = await openReader(call, range, reading, true)
-    try {
-      return { reader, ranges: await resolveRanges(reader, range) }
-    } catch (error) {
-      if (!isRetriable(error)) throw error
-      warn(`${(error as Error).message}; retrying`)
-    }
-  }
+  const topics = await openTopics(reading, follows)
+  if (topics.opened.length === 0 && (!follows || topics.set.isExhausted)) return
+  await new GroupConsumer(call, topics, resetTo, follows).run(output)
 }

@@ -1,5 +1,5 @@
 import type { RecordModel } from '../../../operations/models.js'
-import { obstacleFinder } from '../../../record-io/display/filter-obstacle.js'
+import { type FindObstacle, obstacleFinder } from '../../../record-io/display/filter-obstacle.js'
 import {
   allOf,
   type Condition,
@@ -10,14 +10,20 @@ import {
   unquoted,
 } from '../../../record-io/display/record-filter.js'
 import {
+  type FindMatches,
+  matchFinder,
+  type RecordMatch,
+} from '../../../record-io/display/record-matches.js'
+import {
   mergeUntested,
   NO_UNTESTED,
   summarizeUntested,
+  type UntestedRecords,
   untestedWarnings,
 } from '../../../record-io/display/untested-records.js'
 import type { CommandContext } from '../../context/command.js'
 import { withUsageErrors } from '../../parsing/usage.js'
-import { type DecodedRecord, RecordDecoder } from './record-decoder.js'
+import { type DecodedRecord, RecordDecoder, SchemaSources } from './record-decoder.js'
 
 /** Maximum number of records that are decoded together. */
 const CHUNK_RECORDS = 2000
@@ -26,71 +32,122 @@ export const FILTER_OPTIONS = ['key', 'search', 'filter', 'key-filter']
 export interface SelectorMode {
   /** Whether the read has no end, so that problems are reported as they occur. */
   readonly follows: boolean
+  /** Whether the command can read several topics, so that a message must name its topic. */
+  readonly isSeveral: boolean
   /** Whether to leave keys and values undecoded. */
   readonly isRaw: boolean
   /** Receives the warning about records that the filter could not test. */
   readonly warn: (warning: string) => void
 }
 
-/** Decodes records, and applies the filters of a command. */
-export interface RecordSelector {
+/** Decodes the records of one topic, and applies the filters of a command. */
+export interface TopicSelector {
   select(models: readonly RecordModel[]): AsyncIterable<readonly DecodedRecord[]>
   /** Rules out most records that `select` would, at less cost. */
   readonly mayMatch: RecordFilter
-  /** Reports the problems of the filters. @throws UsageError */
-  finish(): void
-  close(): Promise<void>
 }
 
-/** @throws UsageError */
-export async function openSelector(
-  call: CommandContext,
-  mode: SelectorMode,
-): Promise<RecordSelector> {
-  const mismatches = new TypeMismatches()
-  const filter = filterOf(call, mismatches)
-  const findObstacle = obstacleFinder(mode.isRaw ? [] : conditionsOf(call))
-  let untested = NO_UNTESTED
-  const matches = ({ model: { partition, offset }, data, decoded }: DecodedRecord): boolean => {
-    const isMatch = filter(data, decoded)
-    const problem = findObstacle(data, decoded, isMatch)
-    if (problem !== undefined) {
-      untested = mergeUntested(
-        untested,
-        summarizeUntested([{ partition, offset, problem, isMatch }]),
-      )
+/** The filters of a command, and the problems that they have met in any topic. */
+export class RecordSelector {
+  readonly #mismatches: TypeMismatches
+  readonly #filter: RecordFilter
+  readonly #findObstacle: FindObstacle
+  #findMatches: FindMatches | undefined
+  readonly #topics = new Map<string, TopicSelector>()
+  readonly #untested = new Map<string, UntestedRecords>()
+  readonly #reported = new Set<string>()
+
+  private constructor(
+    private readonly call: CommandContext,
+    private readonly mode: SelectorMode,
+    private readonly sources: SchemaSources,
+    filter: RecordFilter,
+    mismatches: TypeMismatches,
+  ) {
+    this.#filter = filter
+    this.#mismatches = mismatches
+    this.#findObstacle = obstacleFinder(mode.isRaw ? [] : conditionsOf(call))
+  }
+
+  /** @throws UsageError */
+  static async open(call: CommandContext, mode: SelectorMode): Promise<RecordSelector> {
+    const mismatches = new TypeMismatches()
+    const filter = filterOf(call, mismatches)
+    return new RecordSelector(call, mode, await SchemaSources.open(call), filter, mismatches)
+  }
+
+  of(topic: string): TopicSelector {
+    const selector = this.#topics.get(topic) ?? this.#selectorOf(topic)
+    this.#topics.set(topic, selector)
+    return selector
+  }
+
+  findMatches({ data, decoded }: DecodedRecord): RecordMatch[] {
+    this.#findMatches ??= matchFinder(conditionsOf(this.call))
+    return this.#findMatches(data, decoded)
+  }
+
+  /** Reports the problems of the filters. @throws UsageError */
+  finish(): void {
+    withUsageErrors('invalid filter', () => this.#mismatches.check())
+    this.#reportProblems()
+  }
+
+  close(): Promise<void> {
+    return this.sources.close()
+  }
+
+  #selectorOf(topic: string): TopicSelector {
+    const { call, mode } = this
+    const notify = (message: string): void => call.notify(this.#aboutTopic(topic, message))
+    const decoder = new RecordDecoder(call, this.sources, { topic, isRaw: mode.isRaw, notify })
+    const filter = this.#filter
+    return {
+      select: (models) => this.#select(decoder, models),
+      mayMatch: (record) => !decoder.ignores(record) || filter(record),
     }
+  }
+
+  async *#select(
+    decoder: RecordDecoder,
+    models: readonly RecordModel[],
+  ): AsyncGenerator<readonly DecodedRecord[]> {
+    for (let start = 0; start < models.length; start += CHUNK_RECORDS) {
+      const records = await decoder.decode(models.slice(start, start + CHUNK_RECORDS))
+      yield records.filter((record) => this.#matches(record))
+    }
+    if (this.mode.follows) this.#reportProblems()
+  }
+
+  #matches({ model: { topic, partition, offset }, data, decoded }: DecodedRecord): boolean {
+    const isMatch = this.#filter(data, decoded)
+    const problem = this.#findObstacle(data, decoded, isMatch)
+    if (problem === undefined) return isMatch
+    const untested = summarizeUntested([{ partition, offset, problem, isMatch }])
+    this.#untested.set(topic, mergeUntested(this.#untested.get(topic) ?? NO_UNTESTED, untested))
     return isMatch
   }
-  const { warn } = mode
-  const reported = new Set<string>()
-  const reportMismatches = (): void => {
-    const messages = [
-      ...mismatches.messages.map((message) => `${message}; such values match only !=`),
-      ...mismatches.absentFields.map((path) => `no record tested has the field ${path}`),
+
+  #reportProblems(): void {
+    const { messages, absentFields } = this.#mismatches
+    const notices = [
+      ...messages.map((message) => `${message}; such values match only !=`),
+      ...absentFields.map((path) => `no record tested has the field ${path}`),
     ]
-    for (const message of messages) {
-      if (!reported.has(message)) call.notify(message)
-      reported.add(message)
+    for (const notice of notices) {
+      if (!this.#reported.has(notice)) this.call.notify(notice)
+      this.#reported.add(notice)
     }
-    for (const warning of untestedWarnings(untested, 'command')) warn(warning)
-    untested = NO_UNTESTED
-  }
-  const decoder = await RecordDecoder.open(call, mode.isRaw)
-  return {
-    async *select(models) {
-      for (let start = 0; start < models.length; start += CHUNK_RECORDS) {
-        const records = await decoder.decode(models.slice(start, start + CHUNK_RECORDS))
-        yield records.filter(matches)
+    for (const [topic, untested] of this.#untested) {
+      for (const warning of untestedWarnings(untested, 'command')) {
+        this.mode.warn(this.#aboutTopic(topic, warning))
       }
-      if (mode.follows) reportMismatches()
-    },
-    mayMatch: (record) => !decoder.ignores(record) || filter(record),
-    finish: () => {
-      withUsageErrors('invalid filter', () => mismatches.check())
-      reportMismatches()
-    },
-    close: () => decoder.close(),
+    }
+    this.#untested.clear()
+  }
+
+  #aboutTopic(topic: string, message: string): string {
+    return this.mode.isSeveral ? `topic ${topic}: ${message}` : message
   }
 }
 

@@ -107,13 +107,13 @@ const produce: Omit<CommandForm, 'words' | 'run'> = {
 export const recordCommands: readonly CommandForm[] = [
   {
     words: 'records',
-    args: ['TOPIC'],
-    help: 'Show the records of a topic',
+    args: ['TOPIC...'],
+    help: "Show the records of a topic. Several topics, or a pattern such as 'orders*', are merged by time.",
     options: {
       ...rangeOptions,
       max: {
         value: 'N',
-        help: 'Maximum records per partition, or in total when filtering, following, formatting or starting at a time (default: 1000; unlimited with --follow or --format)',
+        help: 'Maximum records per partition, or in total when filtering, following, formatting, starting at a time or reading several topics (default: 1000; unlimited with --follow or --format)',
       },
       all: { help: 'Show all records, without a limit' },
       follow: { help: 'Print new records until Ctrl-C; with --json, one per line' },
@@ -129,6 +129,7 @@ export const recordCommands: readonly CommandForm[] = [
     },
     examples: [
       ["samsa records orders --last 10 --filter 'total>100'", 'Show the ten newest large orders'],
+      ["samsa records '*' --key 42", 'Follow one key through all topics'],
       [
         "samsa records orders --from '1h ago' -f '%k\\t%s\\n'",
         'Print the keys and values of the last hour',
@@ -149,8 +150,8 @@ export const recordCommands: readonly CommandForm[] = [
   },
   {
     words: 'consume',
-    args: ['TOPIC'],
-    help: 'Print the records of a topic, and wait for new ones until Ctrl-C. A pipe gets only the values. --json prints one record per line.',
+    args: ['TOPIC...'],
+    help: 'Print the records of topics or patterns, and wait for new ones until Ctrl-C. A pipe gets only the values, after their topics if there are several. --json prints one record per line.',
     options: {
       ...rangeOptions,
       exit: { short: 'e', help: 'Exit at the end of the topic' },

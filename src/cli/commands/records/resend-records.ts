@@ -9,9 +9,9 @@ import { cell } from '../../terminal/table.js'
 import { localSchemaOptions } from '../common/record-options.js'
 import { guardedWrite } from './guarded-write.js'
 import { parseRange, type RecordRange, timesOf } from './record-range.js'
-import { selectRecords, type TopicRanges } from './record-reader.js'
+import { selectRecords } from './record-reader.js'
 import { FILTER_OPTIONS } from './record-selector.js'
-import { openReader, openTransactionsIn, resolveRanges } from './topic-ranges.js'
+import { openReader, openTransactionsIn, resolveRanges, type TopicRanges } from './topic-ranges.js'
 
 /** Runs `samsa resend`. */
 export async function resendRecords(call: CommandContext): Promise<CommandOutput> {

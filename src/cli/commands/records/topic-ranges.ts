@@ -10,7 +10,7 @@ import {
 } from '../../../client/consumer/fetched-records.js'
 import { findRecord, skipOlder } from '../../../client/consumer/record-search.js'
 import { testedRange } from '../../../client/consumer/time-range.js'
-import { TopicReader } from '../../../client/consumer/topic-reader.js'
+import { TopicReader, type TopicReaderOptions } from '../../../client/consumer/topic-reader.js'
 import { EARLIEST, LATEST, type Offsets, offsetIn } from '../../../client/list-offsets.js'
 import { waitForMarkers } from '../../../observe/inspect/transactions.js'
 import { KafkaError } from '../../../protocol/errors.js'
@@ -34,26 +34,35 @@ export interface PartitionRange extends OffsetRange {
   readonly hasOpenTransaction: boolean
 }
 
-/** @throws UsageError, KafkaError */
+export interface TopicRanges {
+  readonly reader: TopicReader
+  readonly ranges: readonly PartitionRange[]
+}
+
+/** The options that apply to every topic of a read. */
+export type ReadOptions = Omit<TopicReaderOptions, 'topic' | 'omitsLeaderless'>
+
+/** @throws UsageError */
+export const readOptions = (
+  call: CommandContext,
+  range: RecordRange,
+  reports: ReadReports,
+): ReadOptions => ({
+  partition: range.partition,
+  isolation: call.has('uncommitted') ? 'read_uncommitted' : 'read_committed',
+  times: timesOf(range),
+  onDamage: damagePolicy(call, reports),
+  warn: reports.warn,
+})
+
+/** Opens the topic of the first argument. @throws UsageError, KafkaError */
 export async function openReader(
   call: CommandContext,
   range: RecordRange,
   reports: ReadReports,
-  omitsLeaderless = false,
 ): Promise<TopicReader> {
-  const onDamage = damagePolicy(call, reports)
-  const isolation = call.has('uncommitted') ? 'read_uncommitted' : 'read_committed'
-  const { partition } = range
-  const times = timesOf(range)
-  const options = {
-    topic: call.args[0]!,
-    partition,
-    omitsLeaderless,
-    isolation,
-    times,
-    onDamage,
-  } as const
-  return TopicReader.open((await call.kafka()).brokers, { ...options, warn: reports.warn })
+  const options = { ...readOptions(call, range, reports), topic: call.args[0]! }
+  return TopicReader.open((await call.kafka()).brokers, options)
 }
 
 function damagePolicy(call: CommandContext, { warn, onCorrupt = 'fail' }: ReadReports): OnDamage {

@@ -207,7 +207,8 @@ function settingsOf(call: ToolCall): Omit<ConsumerSettings, 'group'> {
     includesInternalTopics: !booleanProperty(properties, 'exclude.internal.topics', true),
     mayCreateTopic: booleanProperty(properties, 'allow.auto.create.topics', true),
     partition: only?.partition,
-    starts: only && new Map([[only.partition, only.start]]),
+    starts:
+      only && new Map([[partitionName({ ...only, topic: options.required('topic') }), only.start]]),
     resetTo: resetOf(properties, options.has('from-beginning')),
     isolation: choiceProperty(properties, 'isolation.level', ISOLATION_LEVELS) as Isolation,
     onDamage: damagePolicy(booleanProperty(properties, 'check.crcs', true)),

@@ -1,0 +1,81 @@
+// Adds to the results of several topics what has matched, and which groups have not committed past them.
+
+import { TopicGroups } from '../../../observe/inspect/topic-groups.js'
+import type { RecordMatch } from '../../../record-io/display/record-matches.js'
+import type { CommandContext } from '../../context/command.js'
+import type { DecodedRecord } from './record-decoder.js'
+import type { RecordSelector } from './record-selector.js'
+import type { TopicSet } from './topic-set.js'
+
+/** The groups are loaded again after this time, or later if that would dominate a long output. */
+const MAX_AGE_MS = 1000
+const MIN_AGE_PER_LOAD_TIME = 10
+
+export interface ResultDetails {
+  /** The groups that read the topic. */
+  readonly groups: readonly string[]
+  /** Those of them that have not committed past the record. */
+  readonly notCommittedBy: readonly string[]
+  readonly matches: readonly RecordMatch[]
+}
+
+export interface ShownRecord extends DecodedRecord {
+  readonly details?: ResultDetails
+}
+
+export class DetailFinder {
+  #groups: TopicGroups | undefined
+  #loadedTopics: ReadonlySet<string> = new Set()
+  #expiresMs = 0
+  readonly #warnings = new Set<string>()
+
+  constructor(
+    private readonly call: CommandContext,
+    private readonly topics: TopicSet,
+    private readonly selector: RecordSelector,
+  ) {}
+
+  async addTo(records: readonly DecodedRecord[]): Promise<readonly ShownRecord[]> {
+    if (records.length === 0) return records
+    const isCurrent =
+      this.call.clock.monotonicMs() < this.#expiresMs &&
+      records.every(({ model }) => this.#loadedTopics.has(model.topic))
+    if (!isCurrent) await this.#loadGroups()
+    return records.map((record) => ({
+      ...record,
+      details: {
+        groups: this.#groups!.groupsOf(record.model.topic),
+        notCommittedBy: this.#groups!.notCommittedPast(record.model),
+        matches: this.selector.findMatches(record),
+      },
+    }))
+  }
+
+  async #loadGroups(): Promise<void> {
+    const { call } = this
+    const { names } = this.topics
+    const startMs = call.clock.monotonicMs()
+    this.#groups = await TopicGroups.load((await call.kafka()).brokers, names)
+    this.#loadedTopics = new Set(names)
+    const nowMs = call.clock.monotonicMs()
+    this.#expiresMs = nowMs + Math.max(MAX_AGE_MS, MIN_AGE_PER_LOAD_TIME * (nowMs - startMs))
+    for (const warning of this.#groups.warnings) {
+      if (!this.#warnings.has(warning)) call.notify(`warning: ${warning}`)
+      this.#warnings.add(warning)
+    }
+  }
+}
+
+/** Formats the groups for a table, in which null is a dash. */
+export function groupsText({ groups, notCommittedBy }: ResultDetails): string | null {
+  return groups.length === 0 ? '(no group)' : notCommittedBy.join(', ') || null
+}
+
+export const matchesText = ({ matches }: ResultDetails): string | null =>
+  [...new Set(matches.map(matchText))].join('; ') || null
+
+function matchText({ part, name, text }: RecordMatch): string {
+  // The key has a column of its own.
+  if (name === undefined) return part === 'key' ? 'key' : `value: ${text}`
+  return `${part === 'value' ? '' : `${part} `}${name}: ${text}`
+}
