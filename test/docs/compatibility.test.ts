@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
 import t from 'tap'
+import { withCommandTables } from '../../scripts/docs/commands.js'
 import { compatibility } from '../../scripts/docs/compatibility.js'
 import { kafkaSuiteHeadline } from '../../scripts/docs/kafka-suite.js'
 import { problems } from '../../scripts/docs/problems.js'
@@ -20,6 +21,11 @@ t.test('docs/reference/settings.md is up to date (npm run settings)', (t) => {
 t.test('docs/troubleshooting/problems.md is up to date (npm run problems)', (t) => {
   t.equal(readFileSync('docs/troubleshooting/problems.md', 'utf8'), problems())
   t.end()
+})
+
+t.test('the tables of docs/reference/cli.md are up to date (npm run commands)', async (t) => {
+  const page = readFileSync('docs/reference/cli.md', 'utf8')
+  t.equal(page, await withCommandTables(page))
 })
 
 t.test('docs/reference/cli.md covers every command and option, with valid examples', async (t) => {

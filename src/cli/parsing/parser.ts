@@ -156,11 +156,11 @@ function addCommand<Form extends CommandSyntax>(
 }
 
 function addOption(command: Command, name: string, syntax: OptionSyntax): void {
-  const { value, help, multiple, short, preset } = syntax
+  const { value, short, preset } = syntax
   const placeholder = value === undefined ? '' : preset ? ` [${value}]` : ` <${value}>`
   const option = new Option(
     `${short === undefined ? '' : `-${short}, `}--${name}${placeholder}`,
-    multiple ? withRepeatable(help) : help,
+    optionHelp(syntax),
   )
   // --no-initial-controllers is a flag of its own, not the negation of --initial-controllers.
   option.negate = false
@@ -170,10 +170,13 @@ function addOption(command: Command, name: string, syntax: OptionSyntax): void {
   command.addOption(option)
 }
 
-const withRepeatable = (help: string): string =>
-  help.includes('(default:')
+/** Returns an option's description in the help and the manual. */
+export function optionHelp({ help, multiple }: OptionSyntax): string {
+  if (!multiple) return help
+  return help.includes('(default:')
     ? help.replace('(default:', '(repeatable; default:')
     : `${help} (repeatable)`
+}
 
 function parsedArguments(command: Command, written: readonly string[]): ParsedArguments {
   const get = (name: string): string[] | true | undefined => {
