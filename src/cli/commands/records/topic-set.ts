@@ -20,7 +20,6 @@ import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
 import { adviceOf, problemOf } from '../../../util/error-message.js'
 import { mapInBatches } from '../../../util/map-in-batches.js'
 import type { CommandContext } from '../../context/command.js'
-import { FAILED } from '../../report-error.js'
 import type { ReadOptions, TopicRanges } from './topic-ranges.js'
 
 const MAX_NAMED_INTERNAL = 3
@@ -184,7 +183,7 @@ export class TopicSet implements TopicList {
 
   #report(message: string): void {
     this.call.notify(message)
-    this.call.setExitCode?.(FAILED)
+    this.call.setExitCode?.(1)
   }
 }
 
