@@ -10,26 +10,17 @@ import {
   type TopicPartition,
 } from '../../../protocol/topic-partition.js'
 import { groupBy } from '../../../util/group-by.js'
-import {
-  type GroupRow,
-  groupRows,
-  type KnownOffset,
-  ROWS_PER_SLICE,
-  topicsOfMember,
-} from '../../inspect/group-rows.js'
-import { committedOffsets, describeGroup } from '../../inspect/groups.js'
+import { type GroupRow, groupRows, ROWS_PER_SLICE } from '../../inspect/group-rows.js'
 import {
   type PartitionMap,
   type PartitionOffsets,
   partitionIndexes,
   partitionOffsets,
 } from '../../inspect/offsets.js'
-import { startedShareOffsets } from '../../inspect/share-groups.js'
+import { GROUPS_PER_SLICE, type GroupReads, groupReads } from '../../inspect/topic-groups.js'
 import type { LocalGroupState, LocalStateLookup } from './local-group-state.js'
 
 const NO_LEADER = -1
-/** The number of groups that are queried concurrently, before yielding to the event loop. */
-const GROUPS_PER_SLICE = 20
 
 /** A group's position in one partition. */
 export interface ReadPartition extends TopicPartition, Partial<PartitionOffsets> {
@@ -61,10 +52,8 @@ type Place = Pick<
   'topic' | 'topicId' | 'partition' | 'leader' | keyof PartitionOffsets
 >
 
-interface QueriedGroup {
+interface QueriedGroup extends GroupReads {
   readonly description: GroupDescription & LocalGroupState
-  readonly committed: readonly KnownOffset[]
-  readonly topics: readonly string[]
 }
 
 /** @throws KafkaError GROUP_ID_NOT_FOUND */
@@ -140,21 +129,9 @@ async function queryGroup(
   groupId: string,
   lookUpLocalState: LocalStateLookup | undefined,
 ): Promise<QueriedGroup> {
-  const [description, consumed] = await Promise.all([
-    describeGroup(brokers, groupId),
-    committedOffsets(brokers, groupId),
-  ])
-  const committed =
-    description.type === 'share' ? await startedShareOffsets(brokers, groupId) : consumed
-  const topics = [
-    ...committed.map(({ topic }) => topic),
-    ...description.members.flatMap(topicsOfMember),
-  ]
-  return {
-    description: { ...description, ...(await lookUpLocalState?.(description)) },
-    committed,
-    topics: [...new Set(topics)],
-  }
+  const reads = await groupReads(brokers, groupId)
+  const { description } = reads
+  return { ...reads, description: { ...description, ...(await lookUpLocalState?.(description)) } }
 }
 
 /** Returns the partitions of each topic that exists. */
