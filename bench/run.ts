@@ -32,6 +32,7 @@ import { codecs } from './benchmarks/codecs.js'
 import { shortCommands } from './benchmarks/commands.js'
 import { compaction } from './benchmarks/compaction.js'
 import { openConsole } from './benchmarks/console.js'
+import { consoleSearch } from './benchmarks/console-search.js'
 import { cores } from './benchmarks/cores.js'
 import { dataCommands } from './benchmarks/data.js'
 import { defaultClients } from './benchmarks/defaults.js'
@@ -109,6 +110,7 @@ const samsaOnly: Benchmarks = {
   loop,
   cores,
   console: openConsole,
+  'console-search': consoleSearch,
   diagnosis,
   first: firstStart,
   commands: shortCommands,

@@ -10,12 +10,13 @@ import type {
   RecordData,
   RecordFilter,
 } from '../../record-io/display/record-filter.js'
+import type { RecordMatch } from '../../record-io/display/record-matches.js'
 import {
   summarizeUntested,
   type UntestedRecord,
   type UntestedRecords,
 } from '../../record-io/display/untested-records.js'
-import type { PartitionReader, ReadPart } from './partition-reader.js'
+import { MAX_CONCURRENT_READS, type PartitionReader, type ReadPart } from './partition-reader.js'
 import { type Limits, type Offsets, offsetsOf, type Position, readable } from './positions.js'
 
 export interface PageQuery extends Limits {
@@ -43,8 +44,16 @@ export interface Row {
   readonly timestampMs: number
 }
 
+export interface MatchedRow extends MessageRow {
+  /** The parts of the record that match the filter. Undefined without a filter. */
+  readonly matches?: readonly RecordMatch[]
+}
+
+/** Converts a record to a row. `decoded` has the data that the filter has decoded, if any. */
+type RowOf<R> = (stored: StoredRecord, decoded?: DecodedParts) => R
+
 /** Records ordered by timestamp across partitions, and by offset within a partition. */
-export interface MessagePage<R extends Row = MessageRow> {
+export interface MessagePage<R extends Row = MatchedRow> {
   readonly rows: readonly R[]
   /** The page's boundaries. Adjacent pages continue from `before` and `after`. */
   readonly before: Offsets
@@ -71,8 +80,6 @@ export const PAGE_BUDGET: Budget = { bytes: 64 * 1024 * 1024, ms: 700 }
 export const MAX_PREVIEW_BYTES = 400
 /** Minimum records read per partition, because any partition may supply most of the page. */
 const MIN_PER_PARTITION = 20
-/** Maximum number of partitions read concurrently. */
-const MAX_CONCURRENT_READS = 8
 /** Maximum offsets and bytes per step when reading backwards. */
 const MAX_STEP = 50_000
 const MAX_STEP_BYTES = 4 * 1024 * 1024
@@ -88,14 +95,13 @@ const COUNTING_ROWS = 1000
  * Reads a page of messages. Stops when the page is full, the partitions end, or the budget runs out.
  *
  * @param clock the pacing clock
- * @param rowOf converts a record to a row
  * @throws KafkaError
  */
 export async function messagePage<R extends Row>(
   brokers: Brokers,
   clock: Clock,
   query: PageQuery,
-  rowOf: (stored: StoredRecord) => R,
+  rowOf: RowOf<R>,
   budget = PAGE_BUDGET,
 ): Promise<MessagePage<R>> {
   const found = await readable(brokers, query.topic, query.partitions, query)
@@ -197,7 +203,7 @@ class PartitionScan<R extends Row> {
     private readonly from: number,
     private readonly max: number,
     private readonly query: PageQuery,
-    private readonly rowOf: (stored: StoredRecord) => R,
+    private readonly rowOf: RowOf<R>,
     private readonly isOver: (bytes: number) => boolean,
   ) {
     this.#reached = from
@@ -225,8 +231,8 @@ class PartitionScan<R extends Row> {
   async readForward(share: number): Promise<this> {
     const { max } = this
     const { end } = this.reader.bounds
-    const { reached, bytes } = await this.#scan(this.from, end, share, (stored) => {
-      if (stored !== undefined) this.rows.push(this.#candidate(stored))
+    const { reached, bytes } = await this.#scan(this.from, end, share, (stored, decoded) => {
+      if (stored !== undefined) this.rows.push(this.#candidate(stored, decoded))
       return this.rows.length < max && !this.isOver(0)
     })
     this.#reached = reached
@@ -246,9 +252,9 @@ class PartitionScan<R extends Row> {
       const from = Math.max(start, this.#reached - step)
       const rows: Candidate<R>[] = []
       const maxBytes = step === 1 ? Number.POSITIVE_INFINITY : Math.min(share, MAX_STEP_BYTES)
-      const part = await this.#scan(from, this.#reached, maxBytes, (stored) => {
+      const part = await this.#scan(from, this.#reached, maxBytes, (stored, decoded) => {
         if (stored === undefined) return true
-        rows.push(this.#candidate(stored))
+        rows.push(this.#candidate(stored, decoded))
         if (rows.length > max - this.rows.length) rows.shift()
         return true
       })
@@ -281,12 +287,12 @@ class PartitionScan<R extends Row> {
     from: number,
     to: number,
     maxBytes: number,
-    visit: (wanted: StoredRecord | undefined) => boolean,
+    visit: (wanted: StoredRecord | undefined, decoded?: DecodedParts) => boolean,
   ): Promise<ReadPart> {
     const { filter, decode, isPlain } = this.query
     const offer = (stored: StoredRecord, decoded?: DecodedParts): boolean => {
       this.records++
-      return visit(this.#isWanted(stored, decoded) ? stored : undefined)
+      return visit(this.#isWanted(stored, decoded) ? stored : undefined, decoded)
     }
     if (filter === undefined || decode === undefined) {
       return this.reader.read(from, to, maxBytes, offer)
@@ -310,14 +316,14 @@ class PartitionScan<R extends Row> {
     return last === undefined ? part : { ...part, reached: last.record.offset + 1 }
   }
 
-  #candidate(stored: StoredRecord): Candidate<R> {
+  #candidate(stored: StoredRecord, decoded?: DecodedParts): Candidate<R> {
     const { offset, timestamp: timestampMs } = stored.record
     const bytes = contentBytes(stored.record)
     if (this.query.filter === undefined && this.query.times?.untilMs === undefined) {
       return { offset, timestampMs, bytes, row: () => this.rowOf(stored) }
     }
     // Convert now: a few lazy matches would retain the buffers of all scanned records.
-    const row = this.rowOf(stored)
+    const row = this.rowOf(stored, decoded)
     return { offset, timestampMs, bytes, row: () => row }
   }
 

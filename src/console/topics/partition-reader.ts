@@ -24,6 +24,10 @@ import { contentBytes, recordsOf } from '../../protocol/records/record.js'
 import { TooLargeError } from '../../protocol/records/record-error.js'
 import type { StoredRecord, TransactionState } from '../../record-io/display/message-row.js'
 
+/** Maximum number of partitions that a page reads concurrently. */
+export const MAX_CONCURRENT_READS = 8
+/** Concurrent readers run in the same event-loop iteration, so they share one slice. */
+const READER_SLICE_MS = SLICE_MS / MAX_CONCURRENT_READS
 /** Limits the data decoded per event-loop iteration. */
 const MAX_FETCH_BYTES = 1024 * 1024
 /** Maximum bytes after the last stable offset that are scanned for transaction markers. */
@@ -59,7 +63,7 @@ const skipOldFormat: OnDamage = (damage) => {
 /** Reads a partition as stored, including control records and uncommitted or aborted records. */
 export class PartitionReader {
   #markers: Promise<readonly Marker[]> | undefined
-  #sliceEndMs = monotonicMs() + SLICE_MS
+  #sliceEndMs = monotonicMs() + READER_SLICE_MS
 
   constructor(
     private readonly brokers: Brokers,
@@ -108,7 +112,7 @@ export class PartitionReader {
 
   async #endSlice(): Promise<void> {
     await yieldToEventLoop()
-    this.#sliceEndMs = monotonicMs() + SLICE_MS
+    this.#sliceEndMs = monotonicMs() + READER_SLICE_MS
   }
 
   /** Like `shownRecords`, with a lower limit. */

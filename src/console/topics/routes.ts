@@ -6,29 +6,19 @@ import { badRequest, withBadRequestErrors } from '../../http/http-error.js'
 import { type Route, route } from '../../http/route.js'
 import {
   anyObject,
-  either,
   flag,
   integer,
   list,
   mapOf,
   nullable,
   number,
-  type Of,
   object,
-  oneOf,
   text,
 } from '../../http/schema.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import {
-  decodedParts,
-  decodedRows,
-  type EncodedRow,
-  encodedRow,
-} from '../../record-io/display/decoded-rows.js'
+import { decodedRows } from '../../record-io/display/decoded-rows.js'
 import { exportedLine, exportText } from '../../record-io/display/export-lines.js'
-import { obstacleFinder } from '../../record-io/display/filter-obstacle.js'
 import type { StoredRecord } from '../../record-io/display/message-row.js'
-import { OPERATORS, PLACES, TypeMismatches } from '../../record-io/display/record-filter.js'
 import { SchemaCollector } from '../../record-io/schemas/exported-schemas.js'
 import { parseWithRecords } from '../../record-io/values/exact-records.js'
 import { checkRecord, type RecordSeed } from '../../record-io/values/record-seed.js'
@@ -36,26 +26,33 @@ import { produceRecords } from '../../record-io/write/produce-records.js'
 import type { ConsoleContext } from '../context.js'
 import { groupsOfTopic } from '../groups/overview.js'
 import { ReassignmentProbe } from '../reassignment-probe.js'
-import { deserialize, filteredParts, plainRecordTest, withDeserialized } from './deserializers.js'
+import { searchRoutes } from '../search/routes.js'
 import { requireHeapForExport } from './export-limit.js'
 import { importRoutes } from './import-route.js'
-import { limitedFilter } from './limited-filter.js'
 import {
   MAX_PREVIEW_BYTES,
   type MessagePage,
   messagePage,
-  type PageQuery,
   type Row,
   requireLeaders,
   startOfLast,
 } from './message-page.js'
+import {
+  DeserializerNames,
+  displayedRow,
+  MAX_ROWS,
+  Offsets,
+  PageRequest,
+  Position,
+  previewRows,
+  queryOf,
+  Selection,
+} from './page-query.js'
 import { readable } from './positions.js'
 import { recordStates } from './record-states.js'
 import { planEdited, resendConfirmed, selectForResend } from './resend.js'
-import { DESERIALIZERS, type Deserializers } from './standard-deserializers.js'
 import { topicDetail, topicsOverview } from './topic-views.js'
 
-const MAX_ROWS = 1000
 /** Maximum for "last N messages". */
 const MAX_LAST = 10_000
 const MAX_WAIT_MS = 20_000
@@ -69,40 +66,16 @@ const MAX_EXPORTED = 10_000
 const OPEN_WARNING =
   'The file omits the records of open transactions. Export again when they have ended'
 
-const Offsets = mapOf(integer(undefined, 0))
-const Position = either(
-  object({ offsets: Offsets }),
-  either(
-    object({ edge: oneOf(['oldest', 'newest']) }),
-    either(
-      object({ offset: integer(undefined, 0) }),
-      either(object({ timeMs: integer() }), object({ part: number() })),
-    ),
-  ),
-)
-const DeserializerNames = { key: oneOf(DESERIALIZERS), value: oneOf(DESERIALIZERS) }
-const Selection = {
-  deserializers: object({}, DeserializerNames),
-  /** Defaults to all partitions. */
-  partitions: list(integer(undefined, 0)),
-  /** Hides the records before these offsets. */
-  floor: Offsets,
-  times: object({}, { fromMs: integer(), untilMs: integer() }),
-  /** The start offsets of an earlier page of this selection. */
-  starts: Offsets,
-  conditions: list(
-    object({ place: oneOf(PLACES), operator: oneOf(OPERATORS) }, { name: text(), text: text() }),
-  ),
-}
-const PageRequest = object(
-  { at: Position, direction: oneOf(['before', 'after']) },
-  { ...Selection, max: integer(undefined, 1, MAX_ROWS), withControl: flag(), waitMs: integer() },
-)
-type PageRequest = Of<typeof PageRequest>
-
 export function topicsRoutes(): readonly Route<ConsoleContext>[] {
   const views = viewRoutes(new ReassignmentProbe(systemClock))
-  return [...views, ...changeRoutes(), ...messageRoutes(), ...recordRoutes(), resendRoute()]
+  return [
+    ...views,
+    ...changeRoutes(),
+    ...messageRoutes(),
+    ...recordRoutes(),
+    resendRoute(),
+    ...searchRoutes(),
+  ]
 }
 
 const viewRoutes = (reassignments: ReassignmentProbe): readonly Route<ConsoleContext>[] => [
@@ -200,8 +173,7 @@ const messageRoutes = (): readonly Route<ConsoleContext>[] => [
       })
       const brokers = context.brokers()
       const query = await queryOf(context, params.topic!, body)
-      const rowOf = (stored: StoredRecord) =>
-        displayedRow(query.topic, stored, body.deserializers, MAX_PREVIEW_BYTES)
+      const rowOf = previewRows(query.topic, body)
       const read = () => messagePage(brokers, systemClock, query, rowOf)
       const page = await pollForRecords(systemClock, read, body.waitMs ?? 0, () => isAbandoned)
       // A poll for new records sees too few of them to judge a filter.
@@ -367,18 +339,6 @@ const resendRoute = (): Route<ConsoleContext> =>
       }),
   })
 
-const displayedRow = (
-  topic: string,
-  stored: StoredRecord,
-  deserializers: Deserializers | undefined,
-  maxBytes: number,
-): EncodedRow =>
-  withDeserialized(
-    encodedRow(stored, maxBytes),
-    deserialize(topic, stored.record, deserializers),
-    maxBytes,
-  )
-
 async function produced(context: ConsoleContext, name: string, records: readonly RecordSeed[]) {
   const brokers = context.brokers()
   const partitions = (await partitionsOf(brokers, name)).length
@@ -386,37 +346,6 @@ async function produced(context: ConsoleContext, name: string, records: readonly
     return context.nowMs()
   })
   return { produced: batches }
-}
-
-/** @throws HttpError, KafkaError */
-async function queryOf(
-  context: ConsoleContext,
-  topic: string,
-  body: Omit<PageRequest, 'waitMs'>,
-): Promise<
-  PageQuery & { readonly mismatches: TypeMismatches; readonly checkFilter: () => Promise<void> }
-> {
-  const mismatches = new TypeMismatches()
-  const { partitions, conditions = [], max = MAX_ROWS, withControl, deserializers, ...rest } = body
-  return {
-    ...rest,
-    topic,
-    max,
-    withControl,
-    partitions: partitions ?? (await partitionsOf(context.brokers(), topic)),
-    isPlain: plainRecordTest(topic, deserializers),
-    decode: (records) =>
-      filteredParts(topic, records, deserializers, (others) =>
-        decodedParts(context, topic, others),
-      ),
-    filter:
-      conditions.length === 0
-        ? undefined
-        : await withBadRequestErrors(() => limitedFilter(conditions, mismatches)),
-    findObstacle: obstacleFinder(conditions, (some) => limitedFilter(some, new TypeMismatches())),
-    mismatches,
-    checkFilter: () => withBadRequestErrors(() => mismatches.check()),
-  }
 }
 
 /** Polls until a page advances past its position or the wait times out. */

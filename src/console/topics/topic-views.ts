@@ -79,22 +79,14 @@ export interface TopicDetail extends Omit<TopicOverview, 'partitions'> {
   readonly configs: readonly TopicConfig[]
 }
 
-/**
- * Lists up to {@link MAX_TOPICS} topics, or `all` of them, sorted by name.
- *
- * @param search substring of the topic names to include, or a pattern for whole names with `*` and `?`
- */
+/** Describes up to {@link MAX_TOPICS} results of {@link findTopics}, or `all` of them. */
 export async function topicsOverview(
   brokers: Brokers,
   search = '',
   all = false,
   findReassignments?: FindReassignments,
 ): Promise<{ readonly total: number; readonly topics: readonly TopicOverview[] }> {
-  const { topics } = await fetchMetadata(brokers)
-  const wanted = search.toLowerCase()
-  const found = topics
-    .filter(({ name }) => matchesSearch(name!.toLowerCase(), wanted))
-    .sort((a, b) => Number(a.isInternal) - Number(b.isInternal) || (a.name! < b.name! ? -1 : 1))
+  const found = await findTopics(brokers, search)
   const shown = await describeRows(found, { limit: MAX_TOPICS, all }, (some) =>
     detailsOf(brokers, some, findReassignments),
   )
@@ -102,6 +94,22 @@ export async function topicsOverview(
     total: found.length,
     topics: shown.map(({ partitions, ...topic }) => ({ ...topic, partitions: partitions.length })),
   }
+}
+
+/**
+ * Lists topics by name, with the internal ones last.
+ *
+ * @param search substring of the topic names to include, or a pattern for whole names with `*` and `?`
+ */
+export async function findTopics(
+  brokers: Brokers,
+  search: string,
+): Promise<readonly TopicMetadata[]> {
+  const { topics } = await fetchMetadata(brokers)
+  const wanted = search.toLowerCase()
+  return topics
+    .filter(({ name }) => matchesSearch(name!.toLowerCase(), wanted))
+    .sort((a, b) => Number(a.isInternal) - Number(b.isInternal) || (a.name! < b.name! ? -1 : 1))
 }
 
 const matchesSearch = (name: string, search: string): boolean =>

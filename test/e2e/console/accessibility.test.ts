@@ -16,6 +16,7 @@ const pages = {
   'inspector/1': 'Fields',
   'inspector/new?api=Fetch': 'Send Fetch',
   topics: 'orders',
+  'topics?in0=any&text0=beetle&topic=orders&record=0-0': 'sharers',
   'topics/orders': 'beetle',
   'topics/orders/groups': 'billers',
   schemas: 'orders-value',

@@ -15,11 +15,13 @@ const TYPES = { AVRO: 'Avro', JSON: 'JSON', PROTOBUF: 'Protobuf' } as const
 interface BytesViewProps {
   readonly title: string
   readonly of: DeserializedBytes
+  /** Link to the search for these bytes in all topics. */
+  readonly searchLink?: string | undefined
   readonly onSave: () => void
 }
 
 /** Shows a key or value in its detected format, or in the format that the user selects. */
-export function BytesView({ title, of: shown, onSave }: BytesViewProps) {
+export function BytesView({ title, of: shown, searchLink, onSave }: BytesViewProps) {
   const { kind, text, length, deserialized } = shown
   const decoded = deserialized ? undefined : shown.decoded
   const [chosen, setChosen] = useState<Form>()
@@ -57,6 +59,7 @@ export function BytesView({ title, of: shown, onSave }: BytesViewProps) {
         <button type="button" onClick={onSave}>
           Save
         </button>
+        {searchLink && <a href={searchLink}>Find in all topics</a>}
         <small>
           {bytes.length < length ? `the first ${formatBytes(bytes.length)} of ` : ''}
           {formatBytes(length)}
@@ -71,7 +74,9 @@ export function BytesView({ title, of: shown, onSave }: BytesViewProps) {
         </small>
       )}
       {form === 'json' && <JsonView text={json!} />}
-      {form === 'text' && <pre class="plain">{plain()}</pre>}
+      {form === 'text' && (
+        <pre class="plain">{searchLink ? <a href={searchLink}>{plain()}</a> : plain()}</pre>
+      )}
       {form === 'bytes' && <HexView label={`Bytes of the ${title.toLowerCase()}`} bytes={bytes} />}
     </section>
   )

@@ -32,13 +32,14 @@ interface FilterFormProps {
   readonly conditions: readonly Condition[]
   /** Called with the complete conditions only. */
   readonly onChange: (conditions: readonly Condition[]) => void
+  readonly placeholder?: string
   readonly children?: ComponentChildren
 }
 
 /** Edits the conditions that a message must all match. The first row cannot be removed. */
-export function FilterForm({ conditions, onChange, children }: FilterFormProps) {
-  const initial: readonly Condition[] = conditions.length > 0 ? conditions : [NEW]
-  const [drafts, setDrafts] = useState(initial)
+export function FilterForm(props: FilterFormProps) {
+  const { conditions, onChange, placeholder = 'Filter records', children } = props
+  const [drafts, setDrafts] = useState(conditions.length > 0 ? conditions : [NEW])
   useEffect(() => {
     const complete = drafts.filter(isComplete)
     if (JSON.stringify(complete) === JSON.stringify(conditions)) return
@@ -78,7 +79,7 @@ export function FilterForm({ conditions, onChange, children }: FilterFormProps) 
           {operator !== 'exists' && (
             <SearchField
               label="Text"
-              placeholder={i === 0 ? 'Filter records' : ''}
+              placeholder={i === 0 ? placeholder : ''}
               value={text}
               onValue={(text) => change(i, { text })}
             />

@@ -1,3 +1,4 @@
+import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import type { MessageRow } from '../../../record-io/display/message-row.js'
 import { binaryInteger } from '../../../record-io/write/dead-letter-headers.js'
@@ -7,6 +8,7 @@ import { CopyButton } from '../components/copy.js'
 import { ErrorAlert, PropertyList, Tag } from '../components/display.js'
 import { Select } from '../components/form.js'
 import { formatTimestamp } from '../components/format.js'
+import { headerSearchLink, keySearchLink } from '../search/search-links.js'
 import { BytesView } from './bytes-view.js'
 import { saveFile } from './files.js'
 import { Preview, rawBytes } from './preview.js'
@@ -21,6 +23,8 @@ interface MessageDetailProps {
   readonly offset: number
   readonly kafka: string
   readonly deserializers: Deserializers
+  /** Properties to show before those of the record. */
+  readonly properties?: readonly (readonly [string, ComponentChildren])[]
   readonly onEdit: (draft: Draft) => void
   readonly onClose: () => void
 }
@@ -30,7 +34,7 @@ const ALL_BYTES = 2 ** 31 - 1
 const TONES = { open: 'warn', committed: 'good', aborted: 'bad' } as const
 
 export function MessageDetail(props: MessageDetailProps) {
-  const { topic, partition, offset, kafka, deserializers, onEdit, onClose } = props
+  const { topic, partition, offset, kafka, deserializers, properties = [], onEdit, onClose } = props
   const path = `${pathOf(topic)}/messages/${partition}/${offset}`
   const { value: message, error } = useQuery(
     (signal) => get<MessageRow>(path, { query: { ...deserializers }, signal }),
@@ -71,7 +75,7 @@ export function MessageDetail(props: MessageDetailProps) {
           ×
         </button>
       </div>
-      <PropertyList of={propertiesOf(message)} />
+      <PropertyList of={[...properties, ...propertiesOf(message)]} />
       {control ? (
         <p>
           This control record ends a transaction: <Tag>{control}</Tag>. Consumers do not return it
@@ -79,11 +83,16 @@ export function MessageDetail(props: MessageDetailProps) {
         </p>
       ) : (
         <>
-          <BytesView title="Key" of={key} onSave={() => save('key')} />
+          <BytesView
+            title="Key"
+            of={key}
+            searchLink={keySearchLink(key)}
+            onSave={() => save('key')}
+          />
+          {headers.length > 0 && <HeaderList headers={headers} />}
           <BytesView title="Value" of={value} onSave={() => save('value')} />
         </>
       )}
-      {headers.length > 0 && <HeaderList headers={headers} />}
     </article>
   )
 }
@@ -128,14 +137,23 @@ function propertiesOf(message: MessageRow) {
 
 function HeaderValue({ name, value }: MessageRow['headers'][number]) {
   const integer = binaryInteger({ key: name, value: rawBytes(value) })
-  if (integer === undefined) {
-    const hasLines = value.kind !== 'bytes' && value.text.includes('\n')
-    return hasLines ? <span>{value.text}</span> : <Preview of={value} />
+  if (integer !== undefined) {
+    return (
+      <>
+        {String(integer)} <span class="aside">({value.length}-byte integer)</span>
+      </>
+    )
   }
+  if (value.kind !== 'bytes' && value.text.includes('\n')) {
+    // A stack trace scrolls, so that the record's value stays in view.
+    return <pre>{value.text}</pre>
+  }
+  const link = headerSearchLink(name, value)
+  if (link === undefined) return <Preview of={value} />
   return (
-    <>
-      {String(integer)} <span class="aside">({value.length}-byte integer)</span>
-    </>
+    <a href={link} title="Find in all topics">
+      {value.text}
+    </a>
   )
 }
 

@@ -1,8 +1,10 @@
 import type { MessageRow } from '../../../record-io/display/message-row.js'
+import type { MatchedRow } from '../../topics/message-page.js'
 import type { TopicDetail } from '../../topics/topic-views.js'
 import { Tag } from '../components/display.js'
 import { formatTimestamp } from '../components/format.js'
 import { type Column, Table } from '../components/table.js'
+import { Matches } from './matches.js'
 import type { MessageWindow } from './message-window.js'
 import { Preview } from './preview.js'
 import { type StateOf, useRecordStates } from './use-record-states.js'
@@ -11,6 +13,7 @@ export interface MessageTableProps {
   readonly detail: TopicDetail
   /** Whether all messages are from one partition. */
   readonly isSinglePartition: boolean
+  readonly hasFilter: boolean
   readonly run: MessageWindow
   /** Index of the first visible row on mount. */
   readonly begin: number
@@ -22,13 +25,13 @@ export interface MessageTableProps {
 }
 
 export function MessageTable(props: MessageTableProps) {
-  const { detail, isSinglePartition, run, begin, selected, onSelect, isLive, onLeave } = props
+  const { detail, run, begin, selected, onSelect, isLive, onLeave } = props
   const stateOf = useRecordStates(run, detail)
   const index = selected ? run.indexOf(selected.partition, selected.offset) : -1
   return (
     <Table
       label={`Records of ${detail.name}`}
-      columns={columnsOf(isSinglePartition, detail.isInternal, run.hasSchemas, stateOf)}
+      columns={columnsOf(props, run.hasSchemas, stateOf)}
       count={run.count}
       rowAt={(at) => run.rowAt(at)}
       keyOf={(row) => `${row.partition}/${row.offset}`}
@@ -58,25 +61,32 @@ const partitionColumn: Column<MessageRow> = {
   cell: ({ partition }) => partition,
 }
 
+const matchColumn: Column<MatchedRow> = {
+  title: 'Match',
+  width: 'minmax(12ch, 3fr)',
+  from: 480,
+  cell: ({ matches }) => <Matches of={matches} />,
+}
+
 const columnsOf = (
-  isSinglePartition: boolean,
-  hasLongKeys: boolean,
+  { isSinglePartition, hasFilter, detail }: MessageTableProps,
   hasSchemas: boolean,
   stateOf: StateOf,
-): readonly Column<MessageRow>[] => [
+): readonly Column<MatchedRow>[] => [
   ...(isSinglePartition ? [] : [partitionColumn]),
   { title: 'Offset', width: '10ch', align: 'right', cell: ({ offset }) => offset },
   {
     title: 'Timestamp',
     width: '29ch',
-    from: 660,
+    from: hasFilter ? 860 : 660,
     cell: ({ timestampMs }) => formatTimestamp(timestampMs),
   },
   {
     title: 'Key',
-    width: `minmax(min(14ch, 18vw), ${hasLongKeys ? 4 : 1}fr)`,
+    width: `minmax(min(14ch, 18vw), ${detail.isInternal ? 4 : 1}fr)`,
     cell: ({ key, control }) => !control && <Preview of={key} />,
   },
+  ...(hasFilter ? [matchColumn] : []),
   {
     title: 'Value',
     width: 'minmax(12ch, 4fr)',

@@ -1,10 +1,9 @@
-import type { MessageRow } from '../../../record-io/display/message-row.js'
 import {
   mergeUntested,
   NO_UNTESTED,
   untestedWarnings,
 } from '../../../record-io/display/untested-records.js'
-import type { MessagePage } from '../../topics/message-page.js'
+import type { MatchedRow, MessagePage } from '../../topics/message-page.js'
 import type { Offsets, Position } from '../../topics/positions.js'
 
 export type Direction = 'before' | 'after'
@@ -87,7 +86,7 @@ export class MessageWindow {
     return untestedWarnings(this.#untested, 'console')
   }
 
-  rowAt(index: number): MessageRow | undefined {
+  rowAt(index: number): MatchedRow | undefined {
     let at = index - this.#first
     if (at < 0) return undefined
     for (const { rows } of this.#parts) {
@@ -98,7 +97,7 @@ export class MessageWindow {
   }
 
   /** The loaded rows in the viewport. */
-  get visibleRows(): readonly MessageRow[] {
+  get visibleRows(): readonly MatchedRow[] {
     const { from, to } = this.#visible
     return Array.from({ length: to - from }, (_, i) => this.rowAt(from + i) ?? []).flat()
   }

@@ -1,4 +1,3 @@
-import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import type { TimeRange } from '../../../client/consumer/time-range.js'
 import type { Deserializers } from '../../topics/standard-deserializers.js'
@@ -19,6 +18,7 @@ import { TimeRangeStatus } from './time-range.js'
 import { Transfer } from './transfer.js'
 import { isSearch, type Start, useFloor, useMessages } from './use-messages.js'
 import { type LinkedView, linkedView, type RecordPosition, useViewLink } from './view-link.js'
+import { ViewOptions } from './view-options.js'
 
 const ALL = 'all'
 const ALL_TIMES: TimeRange = {}
@@ -81,6 +81,7 @@ export function Messages({ topic, detail, place, kafka }: MessagesProps) {
           position={position}
           deserializers={deserializers}
           isSinglePartition={partition !== ALL || detail.partitions.length === 1}
+          hasFilter={conditions.length > 0}
           begin={messages.first}
           number={messages.number}
           onEdit={setDraft}
@@ -100,19 +101,6 @@ export function Messages({ topic, detail, place, kafka }: MessagesProps) {
   )
 }
 
-/** Hides the rarely used controls until they are requested or a link sets one. */
-function ViewOptions({ isInUse, children }: { isInUse: boolean; children: ComponentChildren }) {
-  const [isOpen, setOpen] = useState(isInUse)
-  return (
-    <>
-      <button type="button" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
-        {isInUse ? 'View options (in use)' : 'View options'}
-      </button>
-      {isOpen && children}
-    </>
-  )
-}
-
 const LastField = (props: { value: string; onValue: (value: string) => void }) => (
   <div class="last">
     <TextField
@@ -126,7 +114,7 @@ const LastField = (props: { value: string; onValue: (value: string) => void }) =
 )
 
 interface MessageSplitProps
-  extends Pick<MessageTableProps, 'detail' | 'run' | 'isSinglePartition' | 'begin'> {
+  extends Pick<MessageTableProps, 'detail' | 'run' | 'isSinglePartition' | 'hasFilter' | 'begin'> {
   readonly position: ReturnType<typeof usePosition>
   readonly kafka: string
   readonly deserializers: Deserializers

@@ -1,10 +1,11 @@
 import type { PageProps } from '../location.js'
-import { TopicList } from './topic-list.js'
 import { TopicView } from './topic-view.js'
+import { TopicsOverview } from './topics-overview.js'
 
 /** Handles `#/topics`, `#/topics/orders` and `#/topics/orders/partitions`. */
 export function TopicsPage({ place, about }: PageProps) {
   const [topic, tab] = place.path
-  if (topic === undefined) return <TopicList />
+  // Each navigation creates a new `place`, from which the search is restored.
+  if (topic === undefined) return <TopicsOverview key={place} place={place} kafka={about.kafka} />
   return <TopicView key={topic} topic={topic} tab={tab} place={place} kafka={about.kafka} />
 }

@@ -24,7 +24,7 @@ function Detected({ of: { kind, text, length, decoded } }: { of: DisplayBytes })
   return <>{inOneLine(text)}</>
 }
 
-const inOneLine = (text: string): string => text.replaceAll('\n', '↵')
+export const inOneLine = (text: string): string => text.replaceAll('\n', '↵')
 
 function hexOf(base64: string, max: number): string {
   const bytes = bytesOf(base64)

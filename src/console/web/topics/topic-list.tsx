@@ -2,12 +2,10 @@ import { useState } from 'preact/hooks'
 import type { topicsOverview } from '../../topics/topic-views.js'
 import { get, useQuery } from '../api.js'
 import { EmptyState, ErrorAlert, Tag } from '../components/display.js'
-import { SearchField } from '../components/form.js'
 import { formatBytes, formatCount, formatNumber } from '../components/format.js'
 import { GlossaryText } from '../components/glossary-text.js'
 import { type Column, Table } from '../components/table.js'
 import { linkTo, navigate } from '../location.js'
-import { CreateTopic } from './create-topic.js'
 import { useClientColumns } from './topic-clients.js'
 
 type Overview = Awaited<ReturnType<typeof topicsOverview>>
@@ -63,11 +61,9 @@ const columns: readonly Column<Topic>[] = [
   },
 ]
 
-export function TopicList() {
-  const [search, setSearch] = useState('')
+export function TopicList({ search }: { search: string }) {
   const [all, setAll] = useState(false)
   const [selected, setSelected] = useState<string>()
-  const [isCreating, setCreating] = useState(false)
   const { value, error } = useQuery(
     (signal) => get<Overview>('api/topics', { query: { search, all }, signal }),
     [search, all],
@@ -77,18 +73,6 @@ export function TopicList() {
   const topics = value?.topics ?? []
   return (
     <>
-      <div class="tools">
-        <h1 class="unseen">Topics</h1>
-        <SearchField
-          label="Find topics"
-          placeholder="Find topics by name"
-          value={search}
-          onValue={setSearch}
-        />
-        <button type="button" class="main" onClick={() => setCreating(true)}>
-          New topic
-        </button>
-      </div>
       {error && <ErrorAlert error={error} />}
       {value?.total === 0 ? (
         <EmptyState title={search === '' ? 'No topics yet' : `No topics match "${search}"`}>
@@ -123,7 +107,6 @@ export function TopicList() {
           sorting cover all of them.
         </small>
       )}
-      {isCreating && <CreateTopic onClose={() => setCreating(false)} />}
     </>
   )
 }

@@ -44,7 +44,7 @@ const MAX_BEHIND = 1000
 const LIVE_WAIT_MS = 10_000
 /** A search pauses after this many new matches, or after `SEARCH_MS`. */
 const ENOUGH_ROWS = 50
-const SEARCH_MS = 20_000
+export const SEARCH_MS = 20_000
 
 export const bodyOf = ({
   partition,

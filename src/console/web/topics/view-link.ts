@@ -1,4 +1,4 @@
-// Stores the position, the search and the selected record of the Records tab in the URL.
+// Stores a position, a search and the selected record in the URL.
 
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import type { TimeRange } from '../../../client/consumer/time-range.js'
@@ -54,18 +54,30 @@ export function linkedView({ query }: ConsoleLocation): LinkedView {
   }
 }
 
-/** Replaces the URL when the view changes, without a navigation. */
-export function useViewLink(
-  { topic, partition, conditions, deserializers, withControl, times }: Selection,
-  { start, selected }: { readonly start: Start; readonly selected: RecordPosition | undefined },
-  last: string,
-): void {
+/** Returns the query parameters from which {@link linkedView} reads a filter. */
+export function filterQuery(
+  conditions: readonly Condition[],
+  deserializers: Deserializers = {},
+): Record<string, string | undefined> {
   const filter = conditions.flatMap(({ place, name, operator, text }, i) => [
     [`in${i}`, place],
     [`name${i}`, name],
     [`op${i}`, operator],
     [`text${i}`, text],
   ])
+  return {
+    ...Object.fromEntries(filter),
+    keyFormat: deserializers.key,
+    valueFormat: deserializers.value,
+  }
+}
+
+/** Replaces the URL when the view changes, without a navigation. */
+export function useViewLink(
+  { topic, partition, conditions, deserializers, withControl, times }: Selection,
+  { start, selected }: { readonly start: Start; readonly selected: RecordPosition | undefined },
+  last: string,
+): void {
   const link = linkTo(['topics', topic], {
     partition,
     offset: 'offset' in start.at ? start.at.offset : undefined,
@@ -73,17 +85,21 @@ export function useViewLink(
     from: times.fromMs,
     until: times.untilMs,
     last,
-    ...Object.fromEntries(filter),
-    keyFormat: deserializers.key,
-    valueFormat: deserializers.value,
+    ...filterQuery(conditions, deserializers),
     markers: withControl ? 'true' : undefined,
     record: selected && `${selected.partition}-${selected.offset}`,
   })
+  useReplacedLink(link)
+}
+
+/** Replaces the URL whenever a link to the topic list or to a topic changes. */
+export function useReplacedLink(link: string): void {
   const written = useRef(link)
   useLayoutEffect(() => {
     // The URL changes before the page that the user has left is unmounted.
-    const { page, path } = parseLocation(location.hash)
-    if (link === written.current || page !== 'topics' || path[0] !== topic) return
+    const [current, next] = [parseLocation(location.hash), parseLocation(link)]
+    const hasLeft = current.page !== next.page || current.path[0] !== next.path[0]
+    if (link === written.current || hasLeft) return
     written.current = link
     history.replaceState(null, '', link)
   }, [link])

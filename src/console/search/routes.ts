@@ -1,0 +1,88 @@
+import { selectsTopic } from '../../client/topic-selection.js'
+import { badRequest, withBadRequestErrors } from '../../http/http-error.js'
+import { type Route, route } from '../../http/route.js'
+import { integer, list, object, text } from '../../http/schema.js'
+import { TopicGroups } from '../../observe/inspect/topic-groups.js'
+import { TypeMismatches } from '../../record-io/display/record-filter.js'
+import type { ConsoleContext } from '../context.js'
+import { limitedFilter } from '../topics/limited-filter.js'
+import { MAX_ROWS, Offsets, Selection } from '../topics/page-query.js'
+import { findTopics } from '../topics/topic-views.js'
+import { searchStep } from './search-step.js'
+
+/** The listed topics that a search reads, and the internal ones that it omits. */
+export interface SearchedTopics {
+  readonly topics: readonly string[]
+  readonly omitted: readonly string[]
+}
+
+/** The groups that read a record's topic. */
+export interface RecordGroups {
+  readonly count: number
+  readonly notCommittedBy: readonly string[]
+}
+
+export interface GroupsResponse {
+  /** In the order of the requested records. */
+  readonly records: readonly RecordGroups[]
+  /** The reasons why groups may be missing. */
+  readonly warnings: readonly string[]
+}
+
+const Cursor = object(
+  { topic: text() },
+  { topicId: text(), partitions: Selection.partitions, offsets: Offsets },
+)
+const RecordPosition = object({
+  topic: text(),
+  partition: integer(undefined, 0),
+  offset: integer(undefined, 0),
+})
+
+export const searchRoutes = (): readonly Route<ConsoleContext>[] => [
+  route({
+    method: 'GET',
+    path: '/search/topics',
+    query: { search: text() },
+    handle: async ({ context, query: { search = '' } }): Promise<SearchedTopics> => {
+      const names = (await findTopics(context.brokers(), search)).map(({ name }) => name!)
+      const isSearched = (name: string) => selectsTopic('*', name) || selectsTopic(search, name)
+      return {
+        topics: names.filter(isSearched),
+        omitted: names.filter((name) => !isSearched(name)),
+      }
+    },
+  }),
+  route({
+    method: 'POST',
+    path: '/search/records',
+    body: object(
+      { cursors: list(Cursor), conditions: Selection.conditions },
+      { deserializers: Selection.deserializers },
+    ),
+    handle: async ({ context, body: { cursors, ...filter }, onAbandoned }) => {
+      const abort = new AbortController()
+      onAbandoned(() => abort.abort())
+      // An invalid filter is an error of the request, not of each topic.
+      await withBadRequestErrors(() => limitedFilter(filter.conditions, new TypeMismatches()))
+      return searchStep(context, cursors, filter, abort.signal)
+    },
+  }),
+  route({
+    method: 'POST',
+    path: '/search/groups',
+    body: object({ records: list(RecordPosition) }),
+    handle: async ({ context, body: { records } }): Promise<GroupsResponse> => {
+      if (records.length > MAX_ROWS) throw badRequest(`Too many records: the limit is ${MAX_ROWS}`)
+      const topics = [...new Set(records.map(({ topic }) => topic))]
+      const groups = await TopicGroups.load(context.brokers(), topics)
+      return {
+        records: records.map((record) => ({
+          count: groups.groupsOf(record.topic).length,
+          notCommittedBy: groups.notCommittedPast(record),
+        })),
+        warnings: groups.warnings,
+      }
+    },
+  }),
+]

@@ -1,0 +1,91 @@
+import { useState } from 'preact/hooks'
+import type { TopicDetail } from '../../topics/topic-views.js'
+import { get, useQuery } from '../api.js'
+import { EmptyState, ErrorAlert } from '../components/display.js'
+import { Split } from '../components/split.js'
+import { MessageDetail } from '../topics/message-detail.js'
+import { type Draft, Produce } from '../topics/produce.js'
+import { pathOf } from '../topics/use-messages.js'
+import { Warnings } from '../topics/warnings.js'
+import { GROUPS_TITLE, ResultTable, recordLink, UncommittedGroups } from './result-table.js'
+import { recordId } from './search-results.js'
+import { SearchSummary } from './search-summary.js'
+import { useRecordGroups } from './use-record-groups.js'
+import { useSearch } from './use-search.js'
+import type { SearchForm } from './use-search-form.js'
+
+/** Searches the listed topics, and shows the results beside the selected record. */
+export function RecordSearch({ form, kafka }: { form: SearchForm; kafka: string }) {
+  const { selected, setSelected, deserializers } = form
+  const search = useSearch(form)
+  const { results, error, restart } = search
+  const rows = results?.rows ?? []
+  const [[from, to], setVisible] = useState([0, 0])
+  const groups = useRecordGroups([...rows.slice(from, to), ...(selected ? [selected] : [])])
+  const [draft, setDraft] = useState<Draft>()
+  const omitted = results?.selection.omitted ?? []
+  if (results?.selection.topics.length === 0 && omitted.length === 0) {
+    return <EmptyState title={form.topics ? `No topics match "${form.topics}"` : 'No topics yet'} />
+  }
+  return (
+    <>
+      {error && <ErrorAlert error={error} />}
+      <SearchSummary search={search} />
+      {groups.error && <ErrorAlert error={groups.error} />}
+      <Warnings warnings={groups.warnings} />
+      <Split label="Results and details" first={55} alone={!selected}>
+        <ResultTable
+          rows={rows}
+          groups={groups}
+          selected={selected}
+          onSelect={setSelected}
+          onVisibleRange={(from, to) => setVisible([from, to])}
+        />
+        {selected && (
+          <MessageDetail
+            key={recordId(selected)}
+            topic={selected.topic}
+            partition={selected.partition}
+            offset={selected.offset}
+            kafka={kafka}
+            deserializers={deserializers}
+            properties={[
+              ['Topic', <a href={recordLink(selected)}>{selected.topic}</a>],
+              [GROUPS_TITLE, <UncommittedGroups record={selected} groups={groups} />],
+            ]}
+            onEdit={setDraft}
+            onClose={() => setSelected(undefined)}
+          />
+        )}
+      </Split>
+      <small>
+        “{GROUPS_TITLE}” names the groups that read the topic and have not committed past the
+        record.
+        {omitted.length > 0 &&
+          ` To search an internal topic, enter its name: ${omitted.join(', ')}.`}
+      </small>
+      {selected && draft && (
+        <EditDialog
+          topic={selected.topic}
+          draft={draft}
+          onClose={() => setDraft(undefined)}
+          onProduced={restart}
+        />
+      )}
+    </>
+  )
+}
+
+interface EditDialogProps {
+  readonly topic: string
+  readonly draft: Draft
+  readonly onClose: () => void
+  readonly onProduced: () => void
+}
+
+function EditDialog(props: EditDialogProps) {
+  const path = pathOf(props.topic)
+  const { value, error } = useQuery((signal) => get<TopicDetail>(path, { signal }), [path])
+  if (value === undefined) return error ? <ErrorAlert error={error} /> : null
+  return <Produce {...props} partitions={value.partitions.length} latest={undefined} />
+}

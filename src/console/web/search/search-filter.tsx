@@ -1,0 +1,20 @@
+import { DeserializerSelects } from '../topics/deserializer-selects.js'
+import { FilterForm } from '../topics/filter-form.js'
+import { ViewOptions } from '../topics/view-options.js'
+import type { SearchForm } from './use-search-form.js'
+
+/** The filter row of the topic list. */
+export function SearchFilter({ form }: { form: SearchForm }) {
+  const { conditions, setConditions, deserializers, setDeserializers } = form
+  return (
+    <FilterForm
+      placeholder="Find records in these topics"
+      conditions={conditions}
+      onChange={setConditions}
+    >
+      <ViewOptions isInUse={Boolean(deserializers.key || deserializers.value)}>
+        <DeserializerSelects selected={deserializers} onChange={setDeserializers} />
+      </ViewOptions>
+    </FilterForm>
+  )
+}

@@ -1,0 +1,34 @@
+import type { GroupsResponse, RecordGroups } from '../../search/routes.js'
+import { type ApiError, post, useQuery } from '../api.js'
+import { type RecordLocation, recordId } from './search-results.js'
+
+const POLL_MS = 2000
+
+export interface GroupsOfRecords {
+  /** Returns undefined until the record's groups are loaded. */
+  readonly of: (record: RecordLocation) => RecordGroups | undefined
+  /** The reasons why groups may be missing. */
+  readonly warnings: readonly string[]
+  readonly error: ApiError | undefined
+}
+
+/** Polls the groups that have not committed past each of the records. */
+export function useRecordGroups(shown: readonly RecordLocation[]): GroupsOfRecords {
+  const ids = shown.map(recordId)
+  const { value, error } = useQuery(
+    async (signal) => {
+      if (shown.length === 0) return undefined
+      const records = shown.map(({ topic, partition, offset }) => ({ topic, partition, offset }))
+      const response = await post<GroupsResponse>('api/search/groups', { records }, { signal })
+      const byId = new Map(response.records.map((groups, i) => [ids[i]!, groups]))
+      return { byId, warnings: response.warnings }
+    },
+    [ids.join()],
+    POLL_MS,
+  )
+  return {
+    of: (record) => value?.byId.get(recordId(record)),
+    warnings: value?.warnings ?? [],
+    error,
+  }
+}

@@ -1,0 +1,37 @@
+import { useState } from 'preact/hooks'
+import { SearchField } from '../components/form.js'
+import type { ConsoleLocation } from '../location.js'
+import { RecordSearch } from '../search/record-search.js'
+import { SearchFilter } from '../search/search-filter.js'
+import { useSearchForm } from '../search/use-search-form.js'
+import { CreateTopic } from './create-topic.js'
+import { TopicList } from './topic-list.js'
+
+/** Lists the topics or, with a filter, their matching records. */
+export function TopicsOverview({ place, kafka }: { place: ConsoleLocation; kafka: string }) {
+  const form = useSearchForm(place)
+  const [isCreating, setCreating] = useState(false)
+  return (
+    <>
+      <div class="tools">
+        <h1 class="unseen">Topics</h1>
+        <SearchField
+          label="Find topics"
+          placeholder="Find topics by name"
+          value={form.topics}
+          onValue={form.setTopics}
+        />
+        <button type="button" class="main" onClick={() => setCreating(true)}>
+          New topic
+        </button>
+      </div>
+      <SearchFilter form={form} />
+      {form.conditions.length > 0 ? (
+        <RecordSearch form={form} kafka={kafka} />
+      ) : (
+        <TopicList search={form.topics} />
+      )}
+      {isCreating && <CreateTopic onClose={() => setCreating(false)} />}
+    </>
+  )
+}
