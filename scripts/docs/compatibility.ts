@@ -87,6 +87,20 @@ The tests run each client unmodified. \`npm test -- PART\` runs the tests of one
 | --- | --- | --- | --- |
 ${rows.join('\n')}
 
+## Other tools
+
+These UIs and exporters were tested with one and three brokers. The listed limits also occur with Apache Kafka.
+
+| tool | tested | limits |
+| --- | --- | --- |
+| Redpanda Console 3.2.2 | Its backend API, including schemas | Omits KIP-848 and share groups. |
+| Kafdrop 4.2.1-SNAPSHOT | Its pages, without Avro and Protobuf decoding | Shows an error after it adds a message. |
+| kafbat UI (July 2026) | Only its admin layer and registry requests | |
+| kafka_exporter (January 2026) | Topic, group and lag metrics | Needs \`--concurrent.enable\` for complete scrapes. Reports 0 members for KIP-848 and share groups. |
+
+samsa has no REST proxy of its own. That of [Karapace](https://github.com/Aiven-Open/karapace) (June 2026) works with samsa and its schema registry:
+producing, consuming and committing were tested with JSON, binary, Avro and JSON Schema, but not with Protobuf.
+
 ## Old clients
 
 Clients older than Apache Kafka 2.1 may use API versions that Apache Kafka 4 removed (KIP-896), and the oldest send
