@@ -9,6 +9,7 @@ import {
   MAGIC_V2,
   magic,
   partitionLeaderEpoch,
+  type SkipRecord,
   shownRecords,
 } from '../../protocol/records/index.js'
 import { nextMessage } from '../../protocol/records/legacy/message.js'
@@ -61,6 +62,8 @@ export const ignoreDamage: OnDamage = () => 'read'
 /** A buffer, the position of a batch in it, and whether the batch belongs to an aborted transaction. */
 export type FetchedBatch = readonly [batch: Buffer, at: number, isAborted: boolean]
 
+type FetchedRecord = readonly [batch: Buffer, at: number, record: LogRecord]
+
 /** The records of one partition in a Fetch response. It can be iterated once. */
 export class FetchedRecords {
   /** The offset after the last batch visited. */
@@ -87,15 +90,30 @@ export class FetchedRecords {
     return this.fetched.records?.length ?? 0
   }
 
-  /** Yields the records that a consumer receives, without control and aborted batches. */
-  *[Symbol.iterator](): Generator<readonly [batch: Buffer, at: number, record: LogRecord]> {
+  [Symbol.iterator](): Generator<FetchedRecord> {
+    return this.records()
+  }
+
+  /**
+   * Yields the records that a consumer receives, without control and aborted batches.
+   *
+   * @param skips receives only records that would otherwise be yielded
+   */
+  *records(skips?: SkipRecord): Generator<FetchedRecord> {
     const { position, endOffset, times } = this
+    const skipsInRange: SkipRecord | undefined =
+      skips &&
+      ((span) =>
+        position.offset <= span.offset &&
+        span.offset < endOffset &&
+        (times === undefined || isInRange(times, span.timestamp)) &&
+        skips(span))
     for (const [batch, at, isAborted] of this.batches()) {
       if (isAborted || isControl(batch, at)) continue
       // The header of a damaged batch, which has no epoch here, proves nothing.
       if (times && this.leaderEpoch >= 0 && !mayBeInRange(times, batch, at)) continue
       try {
-        for (const record of shownRecords(batch, at)) {
+        for (const record of shownRecords(batch, at, skipsInRange)) {
           if (record.offset >= endOffset) return
           if (record.offset < position.offset) continue
           if (times === undefined || isInRange(times, record.timestamp)) yield [batch, at, record]

@@ -2,7 +2,7 @@
 
 import { WorkBudget } from '../../env/time/scheduler.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import type { LogRecord } from '../../protocol/records/index.js'
+import type { LogRecord, SkipRecord } from '../../protocol/records/index.js'
 import { contentBytes } from '../../protocol/records/record.js'
 import { partitionName } from '../../protocol/topic-partition.js'
 import type { Brokers } from '../brokers.js'
@@ -43,6 +43,8 @@ export interface ScanOptions {
   /** Continues with `read_uncommitted` at the last stable offset. */
   readonly passesOpenTransactions?: boolean
   readonly maxFetchBytes?: number | undefined
+  /** Omits records from `read` before they are decoded. The visitor must still reject those that it receives. */
+  readonly skips?: SkipRecord | undefined
   /** Receives the offsets that were deleted before the scan reached them. */
   readonly onDeleted?: (range: OffsetRange) => void
   /** By default, a damaged batch is an error. */
@@ -74,8 +76,18 @@ export class PartitionScan {
   async read(visit: Visit, pause?: Pause): Promise<boolean> {
     const budget = new WorkBudget(BYTES_PER_SLICE)
     let visited = 0
+    const { skips } = this.options
+    // A skipped record counts as work, and one after which a pause is due is visited.
+    const skipsUntilPause: SkipRecord = (span) => {
+      const cost = span.contentBytes + RECORD_OVERHEAD_BYTES
+      const isPauseDue = (visited + 1) % RECORDS_PER_PAUSE === 0 || cost >= budget.remaining
+      if (isPauseDue || !skips!(span)) return false
+      visited++
+      void budget.spend(cost)
+      return true
+    }
     for await (const fetched of this.responses()) {
-      for (const [batch, at, record] of fetched) {
+      for (const [batch, at, record] of fetched.records(skips && skipsUntilPause)) {
         const next = visit(batch, at, record)
         if (!next) {
           this.lastEpoch = fetched.leaderEpoch

@@ -19,6 +19,7 @@ import {
   MAX_EMPTY_RESPONSES,
   PartitionScan,
   type Pause,
+  type ScanOptions,
   TruncationError,
   type Visit,
 } from './partition-scan.js'
@@ -117,14 +118,14 @@ export class TopicReader {
     range: OffsetRange,
     visit: Visit,
     pause?: Pause,
-    maxFetchBytes?: number,
+    options?: Pick<ScanOptions, 'maxFetchBytes' | 'skips'>,
   ): Promise<boolean> {
     const { isolation, onDamage, warn } = this.options
     const scan = new PartitionScan(this.brokers, range, {
+      ...options,
       topicId: this.topicId,
       isolation,
       times: testedRange(this.options.times),
-      maxFetchBytes,
       onDamage,
       onDeleted: (deleted) => warn(deletionWarning(deleted)),
     })

@@ -116,6 +116,11 @@ export class WorkBudget {
     private readonly loop: EventLoop = nodeEventLoop,
   ) {}
 
+  /** The units that use up the current slice. */
+  get remaining(): number {
+    return this.unitsPerSlice - this.#spent
+  }
+
   /** Counts work. Returns a promise to await if that used up the slice. */
   spend(units = 1): Promise<void> | undefined {
     this.#spent += units

@@ -34,6 +34,25 @@ export interface LogRecord {
   readonly headers: readonly RecordHeader[]
 }
 
+/** The place of a record that has not been decoded. It is valid only during the call that receives it. */
+export interface RecordSpan {
+  /** The uncompressed records of the batch, to which the positions refer. */
+  readonly bytes: Buffer
+  start: number
+  end: number
+  offset: number
+  timestamp: number
+  /** -1 if the key has no bytes. */
+  keyStart: number
+  valueStart: number
+  hasHeaders: boolean
+  /** The total size of the key, the value and the headers. */
+  contentBytes: number
+}
+
+/** Returns true to omit a record, which saves the cost of decoding it. */
+export type SkipRecord = (span: RecordSpan) => boolean
+
 /** Returns the total size of a record's key, value and headers. */
 export function contentBytes({
   key,
@@ -83,12 +102,14 @@ export function forEachRecord(
  * Yields the records of the batch at `at`; see {@link forEachRecord}.
  *
  * @param isLenient whether to read a negative header count as zero
+ * @param skips a skipped record is still validated
  */
 export function* recordsOf(
   buffer: Buffer,
   at: number,
   maxBytes?: number,
   isLenient = false,
+  skips?: SkipRecord,
 ): Generator<LogRecord, void, undefined> {
   const count = recordsCount(buffer, at)
   if (count < 0) throw invalid(`Found invalid record count ${count}`)
@@ -102,17 +123,29 @@ export function* recordsOf(
     timestampType(buffer, at) === TimestampType.LOG_APPEND_TIME
       ? maxTimestamp(buffer, at)
       : undefined
+  const span = skips && emptySpan(bytes)
   for (let index = 0; index < count; index++) {
     const end = enterRecord(reader)
     const timestampDelta = reader.varlong()
     const offsetDelta = reader.varint()
+    const offset = firstOffset + offsetDelta
+    const timestamp = appendTime ?? firstTimestamp + timestampDelta
+    if (span !== undefined) {
+      span.offset = offset
+      span.timestamp = timestamp
+      if (measureContent(reader, span) && skips!(span)) {
+        leaveRecord(reader, end, bytes.length)
+        continue
+      }
+      reader.position = span.start
+    }
     const key = nullableBytes(reader)
     const value = nullableBytes(reader)
     const headers = readHeaders(reader, isLenient)
     leaveRecord(reader, end, bytes.length)
     yield {
-      offset: firstOffset + offsetDelta,
-      timestamp: appendTime ?? firstTimestamp + timestampDelta,
+      offset,
+      timestamp,
       sequence:
         firstSequence === NO_SEQUENCE ? NO_SEQUENCE : incrementSequence(firstSequence, offsetDelta),
       key,
@@ -129,8 +162,51 @@ export function* recordsOf(
  * Like {@link recordsOf}, but reads a negative header count as zero, as librdkafka does. Brokers
  * and Java clients reject such a record, but a log that other software wrote may contain one.
  */
-export const shownRecords = (buffer: Buffer, at: number): Generator<LogRecord, void, undefined> =>
-  recordsOf(buffer, at, undefined, true)
+export const shownRecords = (
+  buffer: Buffer,
+  at: number,
+  skips?: SkipRecord,
+): Generator<LogRecord, void, undefined> => recordsOf(buffer, at, undefined, true, skips)
+
+const emptySpan = (bytes: Buffer): RecordSpan => ({
+  bytes,
+  start: 0,
+  end: 0,
+  offset: 0,
+  timestamp: 0,
+  keyStart: -1,
+  valueStart: -1,
+  hasHeaders: false,
+  contentBytes: 0,
+})
+
+/** Moves past a record's key, value and headers. @returns false if decoding must judge its headers */
+function measureContent(reader: VarintReader, span: RecordSpan): boolean {
+  span.start = reader.position
+  span.end = reader.end
+  const keyBytes = skipNullable(reader)
+  span.keyStart = keyBytes > 0 ? reader.position - keyBytes : -1
+  const valueBytes = skipNullable(reader)
+  span.valueStart = valueBytes > 0 ? reader.position - valueBytes : -1
+  span.contentBytes = keyBytes + valueBytes
+  const count = reader.varint()
+  span.hasHeaders = count > 0
+  if (count < 0 || count > (reader.end - reader.position) / 2) return false
+  for (let index = 0; index < count; index++) {
+    const nameBytes = reader.varint()
+    if (nameBytes < 0) return false
+    reader.skip(nameBytes)
+    span.contentBytes += nameBytes + skipNullable(reader)
+  }
+  return true
+}
+
+/** @returns the number of bytes of the content */
+function skipNullable(reader: VarintReader): number {
+  const length = Math.max(0, reader.varint())
+  reader.skip(length)
+  return length
+}
 
 /** Reads a record's length and attributes, limits the reader to the record, and returns its end. */
 export function enterRecord(reader: VarintReader): number {

@@ -95,6 +95,16 @@ export class TypeMismatches {
     if (!this.#fields.get(path)) this.#fields.set(path, isFound)
   }
 
+  hasLookup(path: string): boolean {
+    return this.#fields.has(path)
+  }
+
+  /** Whether a further value that can be compared changes nothing that is reported. */
+  isSettled(condition: Condition, path: string): boolean {
+    const compares = HOLDS[condition.operator] !== undefined
+    return this.#fields.get(path) === true && (!compares || this.#compared.has(condition))
+  }
+
   get lookups(): readonly (readonly [path: string, isFound: boolean])[] {
     return [...this.#fields]
   }
@@ -197,13 +207,17 @@ function filterOf(condition: Condition, mismatches: TypeMismatches): RecordFilte
 /** Returns the content of a JSON string, and any other JSON unchanged. */
 export const unquoted = (json: string): string => (json.startsWith('"') ? JSON.parse(json) : json)
 
+/** Names the field of a condition in {@link TypeMismatches}. */
+export const fieldLabel = ({ place, name = '' }: Pick<Condition, 'place' | 'name'>): string =>
+  place === 'key json' ? `${name.trim()} in its key` : name.trim()
+
 function fieldFilter(
   part: 'key' | 'value',
   path: string,
   test: (value: Json) => boolean,
   mismatches?: TypeMismatches,
 ): RecordFilter {
-  const label = part === 'key' ? `${path.trim()} in its key` : path.trim()
+  const label = fieldLabel({ place: part === 'key' ? 'key json' : 'json', name: path })
   const find = jsonPath(path)
   const scan = fieldScanner(path)
   return (record, decoded) => {
@@ -261,8 +275,22 @@ function parsed(text: string, types: ValueTypes | undefined): Json | undefined {
   }
 }
 
-const operandOf = ({ operator, text = '', isQuoted = false }: Condition): Operand =>
+export const operandOf = ({ operator, text = '', isQuoted = false }: Condition): Operand =>
   new Operand(text, isQuoted, operator !== 'is')
+
+/** Returns a test of whether a value fails a condition on a field, without a type mismatch. */
+export function fieldProbe(condition: Condition): (value: Json) => boolean {
+  const holds = HOLDS[condition.operator]
+  if (holds === undefined) {
+    const test = fieldTest(condition, new TypeMismatches())
+    return (value) => !test(value)
+  }
+  const operand = operandOf(condition)
+  return (value) => {
+    const order = operand.compare(value)
+    return typeof order === 'number' && !holds(order)
+  }
+}
 
 function fieldTest(condition: Condition, mismatches: TypeMismatches): (value: Json) => boolean {
   if (condition.operator === 'exists') return () => true

@@ -23,10 +23,20 @@ export function splitPath(
   text: string,
 ): [name: string, find: (value: Json) => readonly Json[]] | undefined {
   const [name, ...steps] = stepsOf(text)
-  // A number also selects an array element.
-  if (typeof name !== 'string' || !Number.isNaN(Number(name))) return undefined
+  if (!isFieldName(name)) return undefined
   return [name, (value) => steps.reduce<readonly Json[]>(enter, [value])]
 }
+
+/** Returns the last field name that a path requires, and whether the path ends there. */
+export function lastName(text: string): { name: string; isEnd: boolean } | undefined {
+  const steps = stepsOf(text)
+  const index = steps.findLastIndex(isFieldName)
+  return index < 0 ? undefined : { name: steps[index] as string, isEnd: index === steps.length - 1 }
+}
+
+/** A number also selects an array element. */
+const isFieldName = (step: Step | undefined): step is string =>
+  typeof step === 'string' && Number.isNaN(Number(step))
 
 function stepsOf(text: string): readonly Step[] {
   const path = text.trim().replace(/^\$(?=[.[]|$)/, '')

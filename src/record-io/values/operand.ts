@@ -41,6 +41,11 @@ export class Operand {
     this.#dateTime = parseDateTime(text)
   }
 
+  /** Whether a string without a schema type is equal only if it has the same characters. */
+  get isPlainText(): boolean {
+    return this.isQuoted || (this.#number === undefined && this.#dateTime === undefined)
+  }
+
   compare(value: Json): Comparison {
     const { text, isOrdering } = this
     if (text === 'null' && !this.isQuoted) {

@@ -13,6 +13,7 @@ export interface EncodedData {
 
 /** Record headers that carry the schema id if the key or value has no prefix. */
 export const HEADERS = { key: '__key_schema_id', value: '__value_schema_id' } as const
+export const SCHEMA_HEADER_SUFFIX = '_schema_id'
 /** The placeholder for the id of a schema that is not registered yet. */
 export const UNREGISTERED_ID = 2 ** 31 - 1
 const ID_MAGIC = 0
@@ -42,6 +43,10 @@ export function encodedData(
 export function prefixedId(bytes: Buffer, start: number, size: number): number | undefined {
   return size >= ID_END && bytes[start] === ID_MAGIC ? bytes.readInt32BE(start + 1) : undefined
 }
+
+/** @param start the position of a key or value, or -1 if it has no bytes */
+export const mayStartWithSchemaId = (bytes: Buffer, start: number): boolean =>
+  start >= 0 && bytes[start] === ID_MAGIC
 
 /** Tests whether a record has a value that references no schema. */
 export const isPlainValue = (record: Pick<LogRecord, 'key' | 'value' | 'headers'>): boolean =>

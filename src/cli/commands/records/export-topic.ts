@@ -20,11 +20,11 @@ import { Progress } from '../../terminal/progress.js'
 import { cell } from '../../terminal/table.js'
 import { errorLine, escapeJson } from '../../terminal/terminal.js'
 import { localSchemaOptions } from '../common/record-options.js'
+import { FILTER_OPTIONS } from './command-filters.js'
 import { ExportText } from './export-text.js'
 import type { RecordPrinter } from './record-printer.js'
 import { parseRange, reportMistakes } from './record-range.js'
 import { selectRecords } from './record-reader.js'
-import { FILTER_OPTIONS } from './record-selector.js'
 import { openReader, openTransactionsIn, resolveRanges, type TopicRanges } from './topic-ranges.js'
 
 /** Maximum number of characters per write, apart from the last line. */

@@ -32,7 +32,7 @@ export async function lastRecords(
 async function readBackward(
   reader: TopicReader,
   { topic, partition, from: start, to: end }: OffsetRange,
-  { select, mayMatch }: TopicSelector,
+  { select, mayMatch, createSkipper }: TopicSelector,
   count: number,
 ): Promise<readonly DecodedRecord[]> {
   let newest: readonly DecodedRecord[] = []
@@ -53,7 +53,7 @@ async function readBackward(
       }
       requireHeap(count)
     }
-    await reader.read({ topic, partition, from, to }, visit, flush)
+    await reader.read({ topic, partition, from, to }, visit, flush, { skips: createSkipper() })
     newest = found.concat(newest)
     to = from
     step = Math.min(4 * step, MAX_STEP)

@@ -4,7 +4,7 @@ import type { Visit } from '../../../client/consumer/partition-scan.js'
 import type { TopicReader } from '../../../client/consumer/topic-reader.js'
 import { recordView } from '../../../observe/inspect/record-view.js'
 import { type RecordModel, recordModel } from '../../../operations/models.js'
-import { contentBytes } from '../../../protocol/records/record.js'
+import { contentBytes, type SkipRecord } from '../../../protocol/records/record.js'
 import type { DecodedRecord } from './record-decoder.js'
 import type { RecordPrinter } from './record-printer.js'
 import type { RecordSelector } from './record-selector.js'
@@ -52,7 +52,9 @@ export class LimitedOutput {
 
   /** Prints a range. If the read fails, the records before the failure are still printed. */
   async printRange(reader: TopicReader, range: OffsetRange): Promise<void> {
-    const { mayMatch } = this.selector.of(range.topic)
+    const { mayMatch, createSkipper } = this.selector.of(range.topic)
+    const skipper = createSkipper()
+    const skips: SkipRecord | undefined = skipper && ((span) => !this.isFull && skipper(span))
     const visit: Visit = (batch, at, record) => {
       // Looking for one more match could scan the whole topic, so any unread record counts.
       this.isTruncated ||= this.isFull
@@ -63,7 +65,7 @@ export class LimitedOutput {
       return true
     }
     try {
-      await reader.read(range, visit, () => this.#flush(range.topic))
+      await reader.read(range, visit, () => this.#flush(range.topic), { skips })
     } catch (error) {
       await this.#flush(range.topic)
       // The records that cannot be read are not needed.

@@ -84,7 +84,10 @@ class PartitionCursor {
       }
     }
     try {
-      await reader.read({ ...range, from }, visit, flush, MAX_FETCH_BYTES)
+      await reader.read({ ...range, from }, visit, flush, {
+        maxFetchBytes: MAX_FETCH_BYTES,
+        skips: selector.createSkipper(),
+      })
     } catch (error) {
       this.#nextOffset = range.to
       await onError(reader, range, error)

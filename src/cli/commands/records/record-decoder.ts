@@ -112,9 +112,14 @@ export class RecordDecoder {
     })
   }
 
+  /** Whether {@link decode} would neither change nor report a further record that references no schema. */
+  get ignoresPlain(): boolean {
+    return this.sources.local.key === undefined && this.#firstPlain !== undefined
+  }
+
   /** Tests whether {@link decode} would neither change nor report a record. */
   ignores(record: RecordData): boolean {
-    if (this.sources.local.key !== undefined || this.#firstPlain === undefined) return false
+    if (!this.ignoresPlain) return false
     return encodedData(record, 'key') === undefined && encodedData(record, 'value') === undefined
   }
 

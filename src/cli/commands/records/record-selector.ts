@@ -1,14 +1,8 @@
 import type { RecordModel } from '../../../operations/models.js'
+import type { SkipRecord } from '../../../protocol/records/index.js'
+import { byteFilter } from '../../../record-io/display/byte-filter.js'
 import { type FindObstacle, obstacleFinder } from '../../../record-io/display/filter-obstacle.js'
-import {
-  allOf,
-  type Condition,
-  parseCondition,
-  type RecordFilter,
-  recordFilter,
-  TypeMismatches,
-  unquoted,
-} from '../../../record-io/display/record-filter.js'
+import type { RecordFilter } from '../../../record-io/display/record-filter.js'
 import {
   type FindMatches,
   matchFinder,
@@ -23,11 +17,11 @@ import {
 } from '../../../record-io/display/untested-records.js'
 import type { CommandContext } from '../../context/command.js'
 import { withUsageErrors } from '../../parsing/usage.js'
+import { type CommandFilters, commandFilters } from './command-filters.js'
 import { type DecodedRecord, RecordDecoder, SchemaSources } from './record-decoder.js'
 
 /** Maximum number of records that are decoded together. */
 const CHUNK_RECORDS = 2000
-export const FILTER_OPTIONS = ['key', 'search', 'filter', 'key-filter']
 
 export interface SelectorMode {
   /** Whether the read has no end, so that problems are reported as they occur. */
@@ -45,12 +39,12 @@ export interface TopicSelector {
   select(models: readonly RecordModel[]): AsyncIterable<readonly DecodedRecord[]>
   /** Rules out most records that `select` would, at less cost. */
   readonly mayMatch: RecordFilter
+  /** Rules out most of those before they are decoded, if the filters allow it. Each read needs its own. */
+  createSkipper(): SkipRecord | undefined
 }
 
 /** The filters of a command, and the problems that they have met in any topic. */
 export class RecordSelector {
-  readonly #mismatches: TypeMismatches
-  readonly #filter: RecordFilter
   readonly #findObstacle: FindObstacle
   #findMatches: FindMatches | undefined
   readonly #topics = new Map<string, TopicSelector>()
@@ -61,19 +55,15 @@ export class RecordSelector {
     private readonly call: CommandContext,
     private readonly mode: SelectorMode,
     private readonly sources: SchemaSources,
-    filter: RecordFilter,
-    mismatches: TypeMismatches,
+    private readonly filters: CommandFilters,
   ) {
-    this.#filter = filter
-    this.#mismatches = mismatches
-    this.#findObstacle = obstacleFinder(mode.isRaw ? [] : conditionsOf(call))
+    this.#findObstacle = obstacleFinder(mode.isRaw ? [] : filters.conditions)
   }
 
   /** @throws UsageError */
   static async open(call: CommandContext, mode: SelectorMode): Promise<RecordSelector> {
-    const mismatches = new TypeMismatches()
-    const filter = filterOf(call, mismatches)
-    return new RecordSelector(call, mode, await SchemaSources.open(call), filter, mismatches)
+    const filters = commandFilters(call)
+    return new RecordSelector(call, mode, await SchemaSources.open(call), filters)
   }
 
   of(topic: string): TopicSelector {
@@ -83,13 +73,13 @@ export class RecordSelector {
   }
 
   findMatches({ data, decoded }: DecodedRecord): RecordMatch[] {
-    this.#findMatches ??= matchFinder(conditionsOf(this.call))
+    this.#findMatches ??= matchFinder(this.filters.conditions)
     return this.#findMatches(data, decoded)
   }
 
   /** Reports the problems of the filters. @throws UsageError */
   finish(): void {
-    withUsageErrors('invalid filter', () => this.#mismatches.check())
+    withUsageErrors('invalid filter', () => this.filters.mismatches.check())
     this.#reportProblems()
   }
 
@@ -101,10 +91,15 @@ export class RecordSelector {
     const { call, mode } = this
     const notify = (message: string): void => call.notify(this.#aboutTopic(topic, message))
     const decoder = new RecordDecoder(call, this.sources, { topic, isRaw: mode.isRaw, notify })
-    const filter = this.#filter
+    const { filter, byteConditions } = this.filters
     return {
       select: (models) => this.#select(decoder, models),
       mayMatch: (record) => !decoder.ignores(record) || filter(record),
+      createSkipper: () => {
+        if (byteConditions.length === 0) return undefined
+        const skips = byteFilter(byteConditions)
+        return (span) => decoder.ignoresPlain && skips(span)
+      },
     }
   }
 
@@ -120,7 +115,7 @@ export class RecordSelector {
   }
 
   #matches({ model: { topic, partition, offset }, data, decoded }: DecodedRecord): boolean {
-    const isMatch = this.#filter(data, decoded)
+    const isMatch = this.filters.filter(data, decoded)
     const problem = this.#findObstacle(data, decoded, isMatch)
     if (problem === undefined) return isMatch
     const untested = summarizeUntested([{ partition, offset, problem, isMatch }])
@@ -129,7 +124,7 @@ export class RecordSelector {
   }
 
   #reportProblems(): void {
-    const { messages, absentFields } = this.#mismatches
+    const { messages, absentFields } = this.filters.mismatches
     const notices = [
       ...messages.map((message) => `${message}; such values match only !=`),
       ...absentFields.map((path) => `no record tested has the field ${path}`),
@@ -149,37 +144,4 @@ export class RecordSelector {
   #aboutTopic(topic: string, message: string): string {
     return this.mode.isSeveral ? `topic ${topic}: ${message}` : message
   }
-}
-
-function conditionsOf(call: CommandContext): Condition[] {
-  const keys = call.values('key').slice(-1)
-  return [
-    ...keys.map((text): Condition => ({ place: 'key', operator: 'is', text })),
-    ...searchesOf(call),
-    ...call.values('filter').map((text) => parseCondition('json', text)),
-    ...call.values('key-filter').map((text) => parseCondition('key json', text)),
-  ]
-}
-
-const searchesOf = (call: CommandContext): Condition[] =>
-  call.values('search').map((text) => ({ place: 'any', operator: 'contains', text }))
-
-function filterOf(call: CommandContext, mismatches: TypeMismatches): RecordFilter {
-  const fields = (option: string, place: 'json' | 'key json') =>
-    call
-      .values(option)
-      .map((text) =>
-        withUsageErrors(`--${option} ${text}`, () =>
-          recordFilter([parseCondition(place, text)], mismatches),
-        ),
-      )
-  const filters = [
-    ...searchesOf(call).map((each) => recordFilter([each])),
-    ...fields('filter', 'json'),
-    ...fields('key-filter', 'key json'),
-  ]
-  const key = call.value('key')
-  const hasKey: RecordFilter = (data, decoded) =>
-    key === data.key?.toString() || (decoded?.key !== undefined && key === unquoted(decoded.key))
-  return allOf(key === undefined ? filters : [hasKey, ...filters])
 }

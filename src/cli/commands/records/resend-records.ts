@@ -7,10 +7,10 @@ import type { CommandContext, CommandOutput } from '../../context/command.js'
 import { UsageError } from '../../parsing/usage.js'
 import { cell } from '../../terminal/table.js'
 import { localSchemaOptions } from '../common/record-options.js'
+import { FILTER_OPTIONS } from './command-filters.js'
 import { guardedWrite } from './guarded-write.js'
 import { parseRange, type RecordRange, timesOf } from './record-range.js'
 import { selectRecords } from './record-reader.js'
-import { FILTER_OPTIONS } from './record-selector.js'
 import { openReader, openTransactionsIn, resolveRanges, type TopicRanges } from './topic-ranges.js'
 
 /** Runs `samsa resend`. */
