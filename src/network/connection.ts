@@ -1,3 +1,4 @@
+import type { DiskError } from '../env/disk/disk.js'
 import type { NetworkError, NetworkSocket, SocketListener } from '../env/net/network.js'
 import type { Timer } from '../env/time/clock.js'
 import type { Scheduler } from '../env/time/scheduler.js'
@@ -52,6 +53,8 @@ export interface ConnectionOwner {
    * @param bytes the start of the invalid data, if any
    */
   refused(connection: Connection, reason: string, bytes?: Buffer, code?: RefusalCode): void
+  /** Logs that a connection closes because the records of its response have become unreadable. */
+  regionFailed(connection: Connection, error: DiskError): void
   /** Reports the encoding mistake that has left a client's last request incomplete. */
   reportIncomplete(peer: Peer, mistake: string): void
   /** Like {@link refused}, for a reason that has been logged. */
@@ -166,6 +169,13 @@ export class Connection implements SocketListener, LargeRequestReader {
     this.advance()
   }
 
+  onRegionFailed(error: DiskError): void {
+    this.owner.regionFailed(this, error)
+    // The client is not at fault, even if it is in the middle of a request.
+    this.#isEnding = true
+    this.close()
+  }
+
   onEnd(): void {
     this.#reportIncomplete()
     if (!this.#isEnding) this.peer.clientClosedMs = this.owner.monotonicMs()
@@ -231,6 +241,8 @@ export class Connection implements SocketListener, LargeRequestReader {
       const frame = this.#queued.shift()!
       this.#dequeued(frame)
       this.peer.isPipelining = this.#queued.size > 0
+      this.peer.acceptsRegions =
+        this.socket.writeRegions !== undefined && this.owner.frameListener === undefined
       this.#dispatch(frame)
     }
     this.#isAdvancing = false
@@ -382,16 +394,13 @@ export class Connection implements SocketListener, LargeRequestReader {
     this.#endIfDone()
   }
 
-  #send({ frame, release, close, throttleMs, reason, loggedReason, code }: Reply): void {
+  #send(reply: Reply): void {
+    const { frame, release, close, throttleMs, reason, loggedReason, code } = reply
     if (this.#isClosed || this.#isDropping) {
       release?.()
       return
     }
-    if (!close || frame.length > 0) {
-      this.owner.frameListener?.responded(this.peer, frame)
-      this.lastActiveMs = this.owner.monotonicMs()
-      this.socket.write(frame, release)
-    }
+    if (!close || frame.length > 0) this.#write(reply)
     if (close) {
       if (reason !== undefined) this.owner.refused(this, reason, undefined, code)
       if (loggedReason !== undefined) this.owner.reportRefusal(this, loggedReason, undefined, code)
@@ -400,6 +409,19 @@ export class Connection implements SocketListener, LargeRequestReader {
       return
     }
     if (throttleMs > 0) this.#throttleFor(throttleMs)
+  }
+
+  #write({ frame, chunks, release }: Reply): void {
+    const { frameListener } = this.owner
+    this.lastActiveMs = this.owner.monotonicMs()
+    if (chunks === undefined) {
+      frameListener?.responded(this.peer, frame)
+      this.socket.write(frame, release)
+      return
+    }
+    // A listener that was set during the request gets a truncated frame.
+    frameListener?.responded(this.peer, frame, frame[0]!.readInt32BE(0))
+    this.socket.writeRegions!(chunks, release)
   }
 
   /** Stops reading for the throttle time (KIP-219), because the client may ignore the time in the response. */

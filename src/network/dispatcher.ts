@@ -1,11 +1,12 @@
+import type { Chunk } from '../env/disk/disk.js'
 import type { Logger } from '../env/logger.js'
 import { ApiKey, apiName } from '../protocol/api-keys.js'
 import { readInt16 } from '../protocol/big-endian.js'
 import {
   decodeRequestHeader,
-  encodeResponseFrame,
   isLibrdkafkaPadding,
   type RequestHeader,
+  writeResponse,
 } from '../protocol/codec/headers.js'
 import {
   type Decoded,
@@ -39,6 +40,8 @@ import { listedApis, servedVersions } from './versions.js'
 export interface Reply {
   /** The encoded response in pieces, with its size prefix; empty if nothing is sent. */
   readonly frame: readonly Buffer[]
+  /** The whole response, if it has file regions. {@link frame} is then only its start. */
+  readonly chunks?: readonly Chunk[]
   /** Must be called once the frame has been written or discarded. */
   readonly release: (() => void) | undefined
   /** Close the connection after sending the frame, if there is one. */
@@ -290,8 +293,13 @@ export class RequestDispatcher {
     const message = isPooled ? response.message : response
     const release = isPooled ? response.release : undefined
     try {
-      const frame = encodeResponseFrame(handler.response, version, correlationId, message)
-      return { frame, release, close: false, throttleMs, isDoneWithBytes }
+      const writer = writeResponse(handler.response, version, correlationId, message)
+      if (!writer.hasRegions) {
+        return { frame: writer.frame(), release, close: false, throttleMs, isDoneWithBytes }
+      }
+      const chunks = writer.frameWithRegions()
+      const frame = [chunks[0] as Buffer]
+      return { frame, chunks, release, close: false, throttleMs, isDoneWithBytes }
     } catch (error) {
       release?.()
       this.#logger.error({ ...logFields(context), err: error }, 'Failed to encode a response')
@@ -375,6 +383,7 @@ export class RequestDispatcher {
       apis: this.#apis,
       throttleTimeMs: 0,
       isDoneWithBytes: false,
+      acceptsRegions: peer.acceptsRegions && this.#interceptors?.acceptsRegions !== false,
     }
   }
 }

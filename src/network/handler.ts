@@ -43,6 +43,8 @@ export interface Peer {
   clientSoftwareVersion: string
   /** Whether the client had already sent further requests when the latest one was dispatched. */
   isPipelining: boolean
+  /** Whether the connection could send file regions when the latest request was dispatched. */
+  acceptsRegions?: boolean
   /** The client has ended its side of the connection. It has usually disconnected, but may still read (`nc -N`). */
   hasEnded: boolean
   /** When the client closed the connection, on the monotonic pacing clock. Undefined if the server closed it first. */
@@ -135,6 +137,8 @@ export interface RequestContext {
   throttleTimeMs: number
   /** Set by a handler once nothing refers to the request's buffer, which may then be reused after the response. */
   isDoneWithBytes?: boolean | undefined
+  /** Whether the response's records may stay in their file, because no code needs their bytes. */
+  readonly acceptsRegions?: boolean | undefined
   /** Set if the request's bytes are invalid although they decode. The server analyzes them and logs this message. */
   malformed?: string
   /** See {@link addRejection}. */

@@ -33,6 +33,8 @@ export type Proceed = (
 export interface RequestInterceptor {
   /** Disables pipelining while true, so that a request that `intercept` delays cannot be overtaken. */
   readonly isOrdering?: boolean
+  /** Set if it reads neither the records nor the frame of a Fetch response, whose records can then stay in their file. */
+  readonly acceptsRegions?: true
   /** Overrides the versions of an API that are served and advertised. `NO_VERSIONS` disables the API. */
   versions?(handler: Handler, usual: Versions, clientId?: string | null): Versions
   /**
@@ -53,6 +55,10 @@ export class InterceptorChain {
 
   get isOrdering(): boolean {
     return this.interceptors.some((each) => each.isOrdering === true)
+  }
+
+  get acceptsRegions(): boolean {
+    return this.interceptors.every((each) => each.acceptsRegions)
   }
 
   versions(handler: Handler, usual: Versions, clientId?: string | null): Versions {

@@ -28,6 +28,7 @@ export function newPeer(
     clientSoftwareName: UNKNOWN,
     clientSoftwareVersion: UNKNOWN,
     isPipelining: false,
+    acceptsRegions: false,
     hasEnded: false,
     clientClosedMs: undefined,
     endListeners: new Set(),

@@ -1,3 +1,4 @@
+import type { DiskError } from '../env/disk/disk.js'
 import { LogRateLimiter } from '../env/log-rate-limiter.js'
 import type { Logger } from '../env/logger.js'
 import type {
@@ -255,6 +256,12 @@ export class SocketServer implements ConnectionOwner {
   reportRefusal({ peer }: Connection, reason: string, bytes?: Buffer, code?: RefusalCode): void {
     this.frameListener?.refused(peer, reason, bytes, code)
     this.#options.observer?.refused(peer, reason, code)
+  }
+
+  regionFailed({ peer }: Connection, error: DiskError): void {
+    const reason = `the records of its Fetch response are no longer readable: ${error.message}`
+    this.frameListener?.refused(peer, reason)
+    this.#log.warn(peer, reason, 'Closing connection')
   }
 
   reportIncomplete(peer: Peer, mistake: string): void {

@@ -12,7 +12,7 @@ import {
   type RequestContext,
 } from '../../network/handler.js'
 import { SIZE_BYTES } from '../../protocol/big-endian.js'
-import { encode } from '../../protocol/codec/index.js'
+import { encodedSize } from '../../protocol/codec/index.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import { fetchingReplica } from '../../protocol/fetch-replica.js'
 import { CompressionType } from '../../protocol/records/batch.js'
@@ -233,6 +233,7 @@ class Fetch {
     for (const { maxBytes } of partitions) bytes += Math.max(0, maxBytes)
     const reservation = this.services.memory.reserve(Math.min(this.#maxBytes, bytes))
     const limit = reservation.isPartial ? reservation.maxBytes : this.#maxBytes
+    const { apiVersion, acceptsRegions } = this.requestContext
     return new FetchReader(this.services, partitions, {
       maxBytes: limit,
       reservation,
@@ -242,7 +243,8 @@ class Fetch {
       follower,
       throttle: this.#throttle,
       control: this.requestContext.fetchControl,
-      isHardLimit: this.requestContext.apiVersion < VERSION_WITH_MAX_BYTES,
+      isHardLimit: apiVersion < VERSION_WITH_MAX_BYTES,
+      acceptsRegions: acceptsRegions === true && apiVersion >= VERSION_WITH_BATCHES,
     }).read()
   }
 
@@ -362,9 +364,7 @@ class Fetch {
     if (fetchQuota === undefined) return true
     const responses = toTopicResponses(this.#context.preview(fetched))
     const response = { errorCode: ErrorCode.NONE, sessionId: NO_SESSION_ID, responses }
-    let bytes = SIZE_BYTES
-    for (const piece of encode(FetchResponse, apiVersion, response)) bytes += piece.length
-    return fetchQuota.allows(bytes)
+    return fetchQuota.allows(SIZE_BYTES + encodedSize(FetchResponse, apiVersion, response))
   }
 
   #addLeaderHints(fetched: readonly FetchedPartition[]): FetchResponseData['nodeEndpoints'] {
@@ -402,7 +402,7 @@ async function convertFetched(
     try {
       const { fetchOffset } = request
       response.records = await downConvert(executor, {
-        batches: response.records,
+        batches: response.records as Buffer,
         magic,
         fetchOffset,
       })

@@ -1,5 +1,6 @@
 import type { Input } from '../../protocol/codec/index.js'
 import { ErrorCode } from '../../protocol/errors.js'
+import type { RecordRegion } from '../../protocol/records/record-region.js'
 import type { FetchResponse } from '../../protocol/schema/fetch.js'
 import { UNKNOWN_LEADER } from '../current-leader.js'
 
@@ -24,7 +25,7 @@ type Mutable<T> = { -readonly [K in keyof T]: T[K] }
 export type FetchResponseData = Input<typeof FetchResponse>
 export type FetchTopicResponse = FetchResponseData['responses'][number]
 export type FetchPartitionResponse = Mutable<Required<FetchTopicResponse['partitions'][number]>> & {
-  records: Buffer
+  records: Buffer | RecordRegion
 }
 
 /** A partition's request and response. */

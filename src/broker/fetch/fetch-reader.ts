@@ -5,7 +5,7 @@ import type { FetchControl } from '../../network/handler.js'
 import { asKafkaError } from '../../network/unexpected-error.js'
 import { ZERO_UUID } from '../../protocol/codec/index.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import type { CommittedSlice, Log, LogSlice } from '../../storage/log/log.js'
+import type { CommittedSlice, Log, LogSlice, RegionSlice } from '../../storage/log/log.js'
 import {
   type FetchIsolation,
   NO_LEADER_EPOCH,
@@ -31,6 +31,8 @@ import type { ReadPosition } from './read-position.js'
 /** Bytes read before yielding to the event loop. */
 const MAX_BYTES_PER_SLICE = 8 * 1024 * 1024
 
+type Slice = LogSlice | RegionSlice
+
 export interface FetchLimits {
   /** Limit for all partitions together. The first batch is returned even if it is larger. */
   readonly maxBytes: number
@@ -49,11 +51,13 @@ export interface FetchLimits {
    * learns that it must raise its fetch size.
    */
   readonly isHardLimit?: boolean
+  /** Whether records may stay in their file. */
+  readonly acceptsRegions?: boolean
   /** Selects partitions that return no records, for fault injection. */
   readonly control?: Pick<FetchControl, 'withholds'> | undefined
 }
 
-/** The data read for one fetch. It holds pooled buffers until {@link release}. */
+/** The data read for one fetch. It holds pooled buffers and regions until {@link release}. */
 export class FetchedData {
   /**
    * @param reservation covers all partitions
@@ -66,7 +70,7 @@ export class FetchedData {
 
   readonly partitions: FetchedPartition[] = []
   readonly positions: ReadPosition[] = []
-  readonly #slices: LogSlice[] = []
+  readonly #slices: Slice[] = []
   bytes = 0
   /** Whether the response has an error or a redirect, and so must not be delayed. */
   mustRespondNow = false
@@ -77,11 +81,7 @@ export class FetchedData {
     this.partitions.push({ request, response })
   }
 
-  add(
-    request: FetchPartition,
-    response: FetchPartitionResponse,
-    slice: LogSlice | undefined,
-  ): void {
+  add(request: FetchPartition, response: FetchPartitionResponse, slice: Slice | undefined): void {
     this.partitions.push({ request, response })
     if (isRedirected(response)) this.mustRespondNow = true
     if (slice === undefined || slice.records.length === 0) return
@@ -96,7 +96,7 @@ export class FetchedData {
     this.#slices.push(slice)
   }
 
-  /** Returns the buffers to the pool. Idempotent. */
+  /** Releases the buffers and regions. Idempotent. */
   release(): void {
     for (const slice of this.#slices.splice(0)) slice.release()
     this.reservation.release()
@@ -111,7 +111,7 @@ export interface FetchReaderServices {
 
 interface PartitionRead {
   readonly response: FetchPartitionResponse
-  readonly slice: LogSlice | undefined | Promise<LogSlice>
+  readonly slice: Slice | undefined | Promise<Slice>
 }
 
 /** Reads the partitions of one fetch in order (Kafka's `ReplicaManager.readFromLog`). */
@@ -169,7 +169,7 @@ export class FetchReader {
   async #continue(
     at: number,
     response: FetchPartitionResponse,
-    pending: Promise<LogSlice>,
+    pending: Promise<Slice>,
   ): Promise<FetchedData> {
     const request = this.requested[at]!
     try {
@@ -180,11 +180,7 @@ export class FetchReader {
     return this.#readFrom(at + 1)
   }
 
-  #add(
-    request: FetchPartition,
-    response: FetchPartitionResponse,
-    slice: LogSlice | undefined,
-  ): void {
+  #add(request: FetchPartition, response: FetchPartitionResponse, slice: Slice | undefined): void {
     this.#data.add(request, response, slice)
     this.#bytesLeft = Math.max(0, this.#bytesLeft - response.records.length)
   }
@@ -248,7 +244,7 @@ export class FetchReader {
     log: Log,
     request: FetchPartition,
     response: FetchPartitionResponse,
-  ): LogSlice | Promise<LogSlice> {
+  ): Slice | Promise<Slice> {
     const view = viewOf(partition, this.limits.isolation)
     const changeCount = partition.changes.count
     const isThrottled = this.limits.throttle?.shouldThrottle(partition)
@@ -258,12 +254,8 @@ export class FetchReader {
     if (maxBytes < 0 && fetchOffset >= log.logStartOffset && fetchOffset < endOffset) {
       throw new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR, 'The maximum fetch size is negative')
     }
-    const minOneBatch = this.#data.bytes === 0 && this.limits.isHardLimit !== true
-    const slice =
-      this.limits.isolation === 'lastStable'
-        ? log.readCommitted(fetchOffset, maxBytes, endOffset, minOneBatch)
-        : log.read(fetchOffset, maxBytes, endOffset, minOneBatch)
-    const recordPosition = (read: LogSlice | CommittedSlice): LogSlice => {
+    const slice = this.#readLog(log, fetchOffset, maxBytes, endOffset)
+    const recordPosition = (read: Slice | CommittedSlice): Slice => {
       const { firstEntryIncomplete, records } = read
       const readableBytes = firstEntryIncomplete ? request.maxBytes : records.length
       this.#data.positions.push({ partition, request, response, readableBytes, view, changeCount })
@@ -273,6 +265,17 @@ export class FetchReader {
       return read
     }
     return slice instanceof Promise ? slice.then(recordPosition) : recordPosition(slice)
+  }
+
+  #readLog(log: Log, offset: number, maxBytes: number, endOffset: number): Slice | Promise<Slice> {
+    const { acceptsRegions, isolation, isHardLimit } = this.limits
+    const isCommitted = isolation === 'lastStable'
+    const region = acceptsRegions && log.readRegion(offset, maxBytes, endOffset, isCommitted)
+    if (region) return region
+    const minOneBatch = this.#data.bytes === 0 && isHardLimit !== true
+    return isCommitted
+      ? log.readCommitted(offset, maxBytes, endOffset, minOneBatch)
+      : log.read(offset, maxBytes, endOffset, minOneBatch)
   }
 }
 

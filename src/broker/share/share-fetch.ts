@@ -192,7 +192,9 @@ export class ShareFetch implements DelayedOperation<Partition> {
     let remaining = this.params.maxRecords
     for (const [index, { request, response }] of data.partitions.entries()) {
       const { id, replica, share } = readable[index]!
-      const { errorCode, records, abortedTransactions } = response
+      const { errorCode, abortedTransactions } = response
+      // A share fetch does not accept regions.
+      const records = response.records as Buffer
       if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
         share.moveStart(replica.log.logStartOffset)
         // As with Apache Kafka, the member fetches again.

@@ -30,6 +30,44 @@ export function isDirectoryRemoved(error: unknown): boolean {
 }
 
 /**
+ * A range of a file that is read once, in order, while it is being sent. It yields the bytes that the file had when
+ * the region was opened, or fails. Renaming or deleting the file does not affect it.
+ */
+export interface FileRegion {
+  readonly length: number
+  /** The number of bytes that have not been read. */
+  readonly remaining: number
+  /** Fills the buffer with the next bytes, synchronously if they are probably cached. One read may be in flight. */
+  read(buffer: Buffer, done: DiskCallback): void
+  /** Releases the file. Idempotent. */
+  release(): void
+}
+
+/** Bytes to send: in memory, or still in a file. */
+export type Chunk = Buffer | FileRegion
+
+/** Opens ranges of a file that stay on the disk until they are sent. Positions and lengths are in bytes. */
+export interface FileRegions {
+  /** The length below which a buffer costs less. */
+  readonly minBytes: number
+  /** Returns whether the range is probably in the page cache. Only such a range is worth a region. */
+  isCached(position: number, length: number): boolean
+  /**
+   * Opens a range whose writes have completed. The caller must release the region.
+   *
+   * @returns undefined if regions already keep too many files open, or one has failed to read this file
+   * @throws DiskError
+   */
+  open(position: number, length: number): FileRegion | undefined
+  /**
+   * Keeps a truncation from changing the bytes of regions, including those that were already sent. It must complete
+   * before the file is truncated to `length`. No write may be in flight, and no region may be opened beyond
+   * `length` in the meantime.
+   */
+  prepareTruncation(length: number, done: DiskCallback): void
+}
+
+/**
  * An open file. Positions and lengths are in bytes. Writes and syncs complete in submission order, so a
  * caller may submit several without waiting. Data is durable only after {@link DiskFile.sync}.
  */
@@ -37,6 +75,8 @@ export interface DiskFile {
   readonly path: string
   /** The file's length, including writes in flight. */
   readonly length: number
+  /** Undefined if the disk has no regions. A wrapper must forward this. */
+  readonly regions?: FileRegions | undefined
   /**
    * Writes the buffers consecutively from `position`. They must not change until `done` is called. A failed
    * write may have written any part of its bytes.

@@ -1,6 +1,7 @@
 import fs from 'node:fs'
 import { dirname } from 'node:path'
-import { setImmediate } from '../time/machine-time.js'
+import { RUNTIME } from '../process/runtime.js'
+import { setImmediate, setTimeout } from '../time/machine-time.js'
 import { AsyncFileDeleter, RM_OPTIONS } from './async-file-deleter.js'
 import type {
   Disk,
@@ -19,8 +20,13 @@ import { FileSharing } from './file-sharing.js'
 import { restrictToOwner, writePrivateFile } from './host-files.js'
 import { NodeFile, WritePace } from './node-file.js'
 import { OpenFiles } from './open-files.js'
+import { OpenRegions, type RegionOptions } from './open-regions.js'
 import { PageCache } from './page-cache.js'
 import { IS_WINDOWS, systemRetryHost } from './sharing-retry.js'
+
+/** An open file prevents renames on Windows. Other runtimes have not been measured. */
+const HAS_REGIONS = !IS_WINDOWS && RUNTIME === 'Node'
+const REGION_LIMITS = { minBytes: 128 * 1024, holdMs: 5000 }
 
 function isAbsent(error: unknown): boolean {
   const code = (error as NodeJS.ErrnoException).code
@@ -44,6 +50,7 @@ export class NodeDisk implements Disk {
   readonly #pace = new WritePace()
   readonly #openFiles: OpenFiles
   readonly #pageCache = new PageCache()
+  readonly #openRegions: OpenRegions | undefined
   readonly #durable: DurableChanges
   readonly #deleter: AsyncFileDeleter
   readonly #sharing: FileSharing
@@ -52,8 +59,18 @@ export class NodeDisk implements Disk {
    * @param maxOpenFiles number of open files above which idle ones are closed until their next use (default:
    *   derived from the process limit)
    */
-  constructor(maxOpenFiles?: number) {
+  constructor(
+    maxOpenFiles?: number,
+    regionLimits: Pick<RegionOptions, 'minBytes' | 'holdMs'> = REGION_LIMITS,
+  ) {
     this.#openFiles = new OpenFiles(maxOpenFiles)
+    this.#openRegions = HAS_REGIONS
+      ? new OpenRegions({
+          ...regionLimits,
+          canHold: (files) => this.#openFiles.canHoldForRegions(files),
+          after: (delayMs, task) => setTimeout(task, delayMs).unref(),
+        })
+      : undefined
     this.#durable = new DurableChanges(this.#openFiles)
     this.#deleter = new AsyncFileDeleter(this.#openFiles)
     this.#sharing = new FileSharing(this.#openFiles, {
@@ -64,7 +81,14 @@ export class NodeDisk implements Disk {
   }
 
   open(path: string, options: { readonly create?: boolean } = {}): DiskFile {
-    return new NodeFile(path, options.create === true, this.#pace, this.#openFiles, this.#pageCache)
+    return new NodeFile(
+      path,
+      options.create === true,
+      this.#pace,
+      this.#openFiles,
+      this.#pageCache,
+      this.#openRegions,
+    )
   }
 
   readFile(path: string): Buffer | undefined {

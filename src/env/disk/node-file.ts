@@ -9,6 +9,7 @@ import {
   diskError,
 } from './disk.js'
 import type { Evictable, OpenFiles } from './open-files.js'
+import { type OpenRegions, type RegionFile, RegionsOfFile } from './open-regions.js'
 import type { PageCache } from './page-cache.js'
 
 /**
@@ -22,6 +23,8 @@ const SLOW_WRITE_MS = 5
 const FIRST_SLOW_PERIOD_MS = 30
 const MAX_SLOW_PERIOD_MS = 1000
 const SLOW_PERIOD_GROWTH = 4
+/** A synchronous read of this size restores the estimate of the page cache after a reset, which regions depend on. */
+const MIN_NOTED_READ_BYTES = 128 * 1024
 
 /**
  * Chooses between synchronous and asynchronous writes. A synchronous write to the page cache costs less than
@@ -57,8 +60,9 @@ interface Operation {
 }
 
 /** A file on the real file system. Its descriptor may be closed while it is idle. */
-export class NodeFile implements DiskFile, Evictable {
+export class NodeFile implements DiskFile, Evictable, RegionFile {
   length: number
+  readonly identity: string
   wasUsed = true
   readonly #number: number
   #fd: number | undefined
@@ -67,6 +71,9 @@ export class NodeFile implements DiskFile, Evictable {
   #reads = 0
   #isMoved = false
   #isClosing = false
+  #regions: RegionsOfFile | undefined
+  /** Regions have outlived {@link close}, so the file may have been deleted in the meantime. */
+  #closesInBackground = false
 
   constructor(
     readonly path: string,
@@ -74,16 +81,40 @@ export class NodeFile implements DiskFile, Evictable {
     private readonly pace: WritePace,
     private readonly openFiles: OpenFiles,
     private readonly pageCache: PageCache,
+    private readonly openRegions: OpenRegions | undefined,
   ) {
     this.#number = pageCache.addFile()
     const flags = fs.constants.O_RDWR | (create ? fs.constants.O_CREAT : 0)
     this.#fd = openFiles.attemptAt(path, () => fs.openSync(path, flags))
-    this.length = attempt(() => fs.fstatSync(this.#fd!).size)
+    const { size, dev, ino } = attempt(() => fs.fstatSync(this.#fd!))
+    this.length = size
+    this.identity = `${dev}:${ino}`
     openFiles.add(this)
   }
 
   get isPinned(): boolean {
-    return this.#isMoved || this.#queue.length > 0 || this.#reads > 0
+    return this.#isMoved || this.#queue.length > 0 || this.#reads > 0 || this.#hasRegions
+  }
+
+  get regions(): RegionsOfFile | undefined {
+    this.#regions ??= this.openRegions && new RegionsOfFile(this, this.openRegions)
+    return this.#regions
+  }
+
+  get #hasRegions(): boolean {
+    return this.#regions?.isInUse === true
+  }
+
+  isCached(position: number, length: number): boolean {
+    return this.pageCache.contains(this.#number, position, length)
+  }
+
+  openDescriptor(): void {
+    this.#descriptor()
+  }
+
+  onUnused(): void {
+    this.#closeIfIdle()
   }
 
   pin(): void {
@@ -101,13 +132,17 @@ export class NodeFile implements DiskFile, Evictable {
     const fd = this.#fd
     this.#fd = undefined
     try {
-      fs.closeSync(fd)
+      // Closing the last descriptor of a deleted file frees its blocks, which can take seconds.
+      if (this.#closesInBackground) fs.close(fd, () => {})
+      else fs.closeSync(fd)
     } finally {
       this.openFiles.remove(this)
     }
   }
 
   release(): void {
+    this.#closesInBackground = false
+    this.#regions?.failAll()
     if (this.#queue.length > 0 || this.#reads > 0) return
     if (this.#isMoved) this.#isClosing = true
     this.closeDescriptor()
@@ -182,12 +217,14 @@ export class NodeFile implements DiskFile, Evictable {
   }
 
   truncate(length: number): void {
+    this.openRegions?.truncated(this, length)
     attempt(() => fs.ftruncateSync(this.#descriptor(), length))
     this.length = length
   }
 
   close(): void {
     this.#isClosing = true
+    this.#closesInBackground = this.#hasRegions
     this.#closeIfIdle()
   }
 
@@ -207,6 +244,7 @@ export class NodeFile implements DiskFile, Evictable {
       return
     }
     this.pageCache.note(startedAt, monotonicMs())
+    if (bytesRead >= MIN_NOTED_READ_BYTES) this.#noteRead(position, bytesRead)
     done(null, bytesRead)
   }
 
@@ -302,7 +340,7 @@ export class NodeFile implements DiskFile, Evictable {
 
   #closeIfIdle(): void {
     if (this.#queue.length > 0 || this.#reads > 0) return
-    if (this.#isClosing) this.closeDescriptor()
+    if (this.#isClosing && !this.#hasRegions) this.closeDescriptor()
     this.openFiles.ended(this)
   }
 

@@ -83,6 +83,11 @@ export class OpenFiles {
     return this.#isTooMany(2 * this.#busy.size)
   }
 
+  /** Returns whether regions may pin this number of files: a quarter of the limit. */
+  canHoldForRegions(count: number): boolean {
+    return !this.#isTooMany(4 * count)
+  }
+
   /** Marks the file as busy until {@link ended} is called. */
   began(file: Evictable): void {
     this.#busy.add(file)

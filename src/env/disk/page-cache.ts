@@ -55,7 +55,11 @@ export class PageCache {
 
   /** Returns whether the range is probably cached and small enough for a synchronous read. */
   holds(file: number, position: number, length: number): boolean {
-    if (length > MAX_SYNC_READ_BYTES) return false
+    return length <= MAX_SYNC_READ_BYTES && this.contains(file, position, length)
+  }
+
+  /** Returns whether the range is probably cached. */
+  contains(file: number, position: number, length: number): boolean {
     const last = Math.floor((position + length - 1) / CHUNK_BYTES)
     for (let chunk = Math.floor(position / CHUNK_BYTES); chunk <= last; chunk++) {
       if (!this.#chunks.has(file * CHUNKS_PER_FILE + chunk)) return false

@@ -1,5 +1,6 @@
 import type { Clock } from '../time/clock.js'
 import { queueMicrotask } from '../time/machine-time.js'
+import { MemoryRegionWriter, type RegionPace } from './memory-region-writer.js'
 import {
   type Network,
   type NetworkAddress,
@@ -41,6 +42,8 @@ export class MemoryNetwork {
    * this size that are overwritten when it returns.
    */
   lentBytes: number | undefined
+  /** If set, new sockets can send file regions. */
+  regionPace: RegionPace | undefined
   readonly #ports = new Map<string, OpenPort>()
   readonly #cuts = new Set<string>()
   readonly #held = new Set<Link>()
@@ -189,7 +192,7 @@ class Link {
 
   constructor(
     readonly network: MemoryNetwork,
-    private readonly clock: Clock,
+    readonly clock: Clock,
     private readonly from: string,
     readonly to: string,
   ) {}
@@ -220,8 +223,9 @@ class Link {
 
 /** One end of a connection. */
 class MemorySocket implements NetworkSocket {
-  readonly queuedBytes = 0
   sentBytes = 0
+  readonly writeRegions: NetworkSocket['writeRegions']
+  readonly #regionWriter: MemoryRegionWriter | undefined
   peer: MemorySocket | undefined
   #listener: SocketListener | undefined
   readonly #arrived: Packet[] = []
@@ -229,6 +233,8 @@ class MemorySocket implements NetworkSocket {
   #nextBuffer: Buffer | undefined
   #isLending = false
   #isPaused = false
+  /** {@link end} is waiting for a region. */
+  #isEnding = false
   #hasEnded = false
   #hasPeerEnded = false
   #isClosed = false
@@ -241,6 +247,22 @@ class MemorySocket implements NetworkSocket {
     readonly link: Link,
   ) {
     open.add(this)
+    const { regionPace } = link.network
+    if (regionPace === undefined) return
+    const writer = new MemoryRegionWriter(link.clock, regionPace, {
+      send: (bytes) => this.#sendData(bytes),
+      onIdle: () => (this.#isEnding ? this.end() : this.#listener?.onDrain()),
+      onRegionFailed: (error) => {
+        this.#listener?.onRegionFailed?.(error)
+        this.destroy()
+      },
+    })
+    this.#regionWriter = writer
+    this.writeRegions = (chunks, done) => (this.#isClosed ? done?.() : writer.write(chunks, done))
+  }
+
+  get queuedBytes(): number {
+    return this.#regionWriter?.queuedBytes ?? 0
   }
 
   start(listener: SocketListener): void {
@@ -258,16 +280,25 @@ class MemorySocket implements NetworkSocket {
   }
 
   write(buffers: readonly Buffer[], done?: () => void): void {
+    if (this.#regionWriter?.isIdle === false) {
+      this.#regionWriter.write(buffers, done)
+      return
+    }
     // Copy the data, because the sender may reuse its buffers.
     const bytes = Buffer.concat(buffers)
     done?.()
+    this.#sendData(bytes)
+  }
+
+  #sendData(bytes: Buffer): void {
     if (this.#isClosed || this.#hasEnded || bytes.length === 0) return
     this.sentBytes += bytes.length
     this.#send(bytes)
   }
 
   end(): void {
-    if (this.#hasEnded || this.#isClosed) return
+    this.#isEnding = true
+    if (this.#hasEnded || this.#isClosed || this.#regionWriter?.isIdle === false) return
     this.#hasEnded = true
     this.#send('end')
     if (this.#hasPeerEnded) this.#close()
@@ -340,6 +371,7 @@ class MemorySocket implements NetworkSocket {
     if (this.#isClosed) return
     this.#isClosed = true
     this.open.delete(this)
+    this.#regionWriter?.clear()
     // Like a real socket, report the close asynchronously.
     queueMicrotask(() => this.#listener?.onClose())
   }

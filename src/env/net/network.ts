@@ -1,3 +1,4 @@
+import type { Chunk, DiskError } from '../disk/disk.js'
 import type { TlsClient, TlsServer } from './tls.js'
 
 /** A failure to listen or to connect. */
@@ -45,6 +46,8 @@ export interface SocketListener {
   nextBuffer?(): Buffer | undefined
   /** Reports that a backlog of writes has been passed to the operating system. */
   onDrain(): void
+  /** Reports a file region that cannot be sent. The socket then closes, because its data is incomplete. */
+  onRegionFailed?(error: DiskError): void
   /** Reports that the peer has ended its side, after all its data. It may still read. */
   onEnd(): void
   /** Reports that the connection is closed. It is called once, and last. */
@@ -70,6 +73,8 @@ export interface NetworkSocket {
    * @param done called once, when the operating system has accepted the bytes or they have been discarded
    */
   write(buffers: readonly Buffer[], done?: () => void): void
+  /** Like {@link write}, with file regions, which `done` may release. Undefined if the socket cannot send them. */
+  readonly writeRegions?: ((chunks: readonly Chunk[], done?: () => void) => void) | undefined
   /** Ends this side after the queued writes. Reading continues until the peer ends its side too. */
   end(): void
   /** Closes immediately, discarding queued writes. */

@@ -1,4 +1,5 @@
 import type net from 'node:net'
+import type { Chunk } from '../disk/disk.js'
 import { freeChunk } from './free-chunk.js'
 import { lendReads } from './lent-reads.js'
 import type { NetworkAddress, NetworkSocket, SocketListener } from './network.js'
@@ -66,6 +67,7 @@ export class NodeSocket implements NetworkSocket {
     this.local = local
     this.#writer = new SocketWriter(socket, {
       onDrain: () => this.#listener?.onDrain(),
+      onRegionFailed: (error) => this.#listener?.onRegionFailed?.(error),
       // If the peer has already ended its side, there is nothing left to wait for.
       onFinish: () => (socket.readableEnded ? socket.destroy() : socket.end()),
     })
@@ -103,6 +105,10 @@ export class NodeSocket implements NetworkSocket {
 
   write(buffers: readonly Buffer[], done?: () => void): void {
     this.#writer.write(buffers, done)
+  }
+
+  writeRegions(chunks: readonly Chunk[], done?: () => void): void {
+    this.#writer.write(chunks, done)
   }
 
   end(): void {

@@ -1,6 +1,8 @@
 import type { Writable } from 'node:stream'
+import { BufferPool } from '../../util/buffer-pool.js'
 import { Queue } from '../../util/queue.js'
-import { nextTick } from '../time/machine-time.js'
+import type { Chunk, DiskError, FileRegion } from '../disk/disk.js'
+import { monotonicMs, nextTick } from '../time/machine-time.js'
 import { Scheduler } from '../time/scheduler.js'
 
 /**
@@ -10,14 +12,20 @@ import { Scheduler } from '../time/scheduler.js'
 const SLICE_BYTES = 2 * 1024 * 1024
 /** Also bounds the encrypted copy and the time spent encrypting. */
 const TLS_SLICE_BYTES = 256 * 1024
+/** Size in which a region is copied. It fits into the CPU's cache, and smaller pieces need too many system calls. */
+const PIECE_BYTES = 256 * 1024
 /** Once this many bytes are queued, `onDrain` reports when they have all been written. */
 const DRAIN_THRESHOLD_BYTES = 16 * 1024
 
 /** Flushes all sockets in one tick: a tick for each would add several percent to a small request. */
 const flushes = new Scheduler({ loop: { atTurnEnd: nextTick } })
 
-interface Chunk {
-  bytes: Buffer
+/** Limits how long the regions of all sockets block the event loop, also if their pages are not cached. */
+const regionSends = new Scheduler({ clock: { monotonicMs } })
+const pieces = new BufferPool(8 * PIECE_BYTES)
+
+interface Write<Bytes extends Chunk = Buffer> {
+  bytes: Bytes
   readonly done: (() => void) | undefined
 }
 
@@ -25,6 +33,8 @@ export interface SocketWriterEvents {
   onDrain(): void
   /** Ends the stream. Called after {@link SocketWriter.end}, once everything is written. */
   onFinish(): void
+  /** Reports a region that cannot be sent. The stream is destroyed afterwards. */
+  onRegionFailed?(error: DiskError): void
 }
 
 /** The write queue of a plaintext or TLS socket. It combines the writes of a tick and keeps one write in flight. */
@@ -33,11 +43,13 @@ export class SocketWriter {
   queuedBytes = 0
   /** Bytes that the operating system has accepted, counted in slices. */
   sentBytes = 0
-  readonly #queue = new Queue<Chunk>()
+  readonly #queue = new Queue<Write<Chunk>>()
   /** A flush is scheduled, or a write is in flight. */
   #isWriting = false
   #needsDrain = false
   #isEnding = false
+  /** The piece of a region in the current slice. */
+  #piece: { readonly region: FileRegion; readonly buffer: Buffer } | undefined
 
   constructor(
     private readonly stream: Writable,
@@ -45,7 +57,7 @@ export class SocketWriter {
   ) {}
 
   /** See `NetworkSocket.write`. */
-  write(buffers: readonly Buffer[], done?: () => void): void {
+  write(buffers: readonly Chunk[], done?: () => void): void {
     const last = buffers.length - 1
     if (last < 0) {
       done?.()
@@ -69,6 +81,26 @@ export class SocketWriter {
 
   readonly #writeSlice = (): void => {
     const slice = this.#takeSlice()
+    if (this.#piece === undefined) this.#write(slice)
+    else if (regionSends.tryReserve()) this.#readAndWrite(slice)
+    else regionSends.defer(() => this.#readAndWrite(slice))
+  }
+
+  #readAndWrite(slice: readonly Write[]): void {
+    const { region, buffer } = this.#piece!
+    region.read(buffer, (error) => {
+      if (error === null) {
+        this.#write(slice)
+        return
+      }
+      // The response's size has been sent, so only closing the connection can withdraw it.
+      if (!this.stream.destroyed) this.events.onRegionFailed?.(error)
+      this.stream.destroy()
+      this.#written(slice, false)
+    })
+  }
+
+  #write(slice: readonly Write[]): void {
     const last = slice.length - 1
     const { stream } = this
     stream.cork()
@@ -78,22 +110,42 @@ export class SocketWriter {
     stream.uncork()
   }
 
-  #takeSlice(): Chunk[] {
-    const slice: Chunk[] = []
+  #takeSlice(): Write[] {
+    const slice: Write[] = []
     let free = 'encrypted' in this.stream ? TLS_SLICE_BYTES : SLICE_BYTES
     for (let next = this.#queue.first; next && free > 0; next = this.#queue.first) {
+      if (!Buffer.isBuffer(next.bytes)) {
+        if (this.#piece !== undefined || !this.#takePiece(next.bytes, slice)) break
+        continue
+      }
       if (next.bytes.length > free) {
         slice.push({ bytes: next.bytes.subarray(0, free), done: undefined })
         next.bytes = next.bytes.subarray(free)
         break
       }
-      slice.push(this.#queue.shift()!)
+      slice.push(this.#queue.shift() as Write)
       free -= next.bytes.length
     }
     return slice
   }
 
-  #written(slice: readonly Chunk[], isSent: boolean): void {
+  /** Adds the next piece of the first write to the slice. Returns whether that was its last piece. */
+  #takePiece(region: FileRegion, slice: Write[]): boolean {
+    if (this.stream.destroyed) {
+      this.queuedBytes -= region.remaining
+      slice.push({ bytes: Buffer.alloc(0), done: this.#queue.shift()!.done })
+      return true
+    }
+    const buffer = pieces.allocate(Math.min(region.remaining, PIECE_BYTES))
+    const isLast = buffer.length === region.remaining
+    this.#piece = { region, buffer }
+    slice.push({ bytes: buffer, done: isLast ? this.#queue.shift()!.done : undefined })
+    return isLast
+  }
+
+  #written(slice: readonly Write[], isSent: boolean): void {
+    if (this.#piece !== undefined) pieces.release(this.#piece.buffer)
+    this.#piece = undefined
     for (const { bytes, done } of slice) {
       this.queuedBytes -= bytes.length
       if (isSent) this.sentBytes += bytes.length

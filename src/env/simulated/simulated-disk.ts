@@ -12,6 +12,7 @@ import {
 } from '../disk/disk.js'
 import { FileSharing, type SharingHost } from '../disk/file-sharing.js'
 import { type Evictable, OpenFiles } from '../disk/open-files.js'
+import { OpenRegions, type RegionFile, RegionsOfFile } from '../disk/open-regions.js'
 import { retryWhileInUse } from '../disk/sharing-retry.js'
 import type { Random } from '../random.js'
 import type { Clock } from '../time/clock.js'
@@ -48,11 +49,20 @@ export interface DiskBehaviour {
 
 const HEALTHY: DiskBehaviour = { slowestMs: 2, failure: 0 }
 
+/** The thresholds of regions, small enough for a simulation to reach. */
+export interface SimulatedRegions {
+  readonly minBytes: number
+  readonly holdMs: number
+  readonly maxFiles: number
+}
+
 /** A simulated disk. Synced data and directory entries survive a crash; unsynced changes may survive in part. */
 export class SimulatedDisk {
   readonly #names: Namespace
   #process: SimulatedProcessDisk | undefined
   behaviour: DiskBehaviour = HEALTHY
+  /** Enables regions from the next mount on. As with a real disk, Windows has none. */
+  regions: SimulatedRegions | undefined
 
   constructor(
     private readonly random: Random,
@@ -102,6 +112,7 @@ class SimulatedProcessDisk implements Disk {
   readonly openFiles: OpenFiles = new OpenFiles(Number.POSITIVE_INFINITY)
   /** Undefined on other platforms than Windows. */
   readonly rules: WindowsRules | undefined
+  readonly openRegions: OpenRegions | undefined
 
   constructor(
     private readonly names: Namespace,
@@ -112,6 +123,14 @@ class SimulatedProcessDisk implements Disk {
     const isWindows = machine.platform === 'windows'
     const nowMs = (): number => clock.monotonicMs() + this.#blockedMs
     this.rules = isWindows ? new WindowsRules(nowMs) : undefined
+    const regions = isWindows ? undefined : machine.regions
+    this.openRegions =
+      regions &&
+      new OpenRegions({
+        ...regions,
+        canHold: (files) => files <= regions.maxFiles,
+        after: (delayMs, task) => clock.after(delayMs, task),
+      })
     this.#host = {
       isWindows,
       nowMs,
@@ -352,7 +371,8 @@ class SimulatedProcessDisk implements Disk {
 }
 
 /** An open file. Its handle is tracked only on Windows, where it restricts other operations. */
-class OpenFile implements DiskFile, Evictable {
+class OpenFile implements DiskFile, Evictable, RegionFile {
+  readonly regions: RegionsOfFile | undefined
   wasUsed = true
   isPinned = false
   #hasHandle = false
@@ -366,8 +386,23 @@ class OpenFile implements DiskFile, Evictable {
     private readonly disk: SimulatedProcessDisk,
   ) {
     this.#file = file
+    this.regions = disk.openRegions && new RegionsOfFile(this, disk.openRegions)
     this.#openHandle()
   }
+
+  get identity(): SimulatedFile {
+    return this.#file
+  }
+
+  /** Returns true, but the reads of a region are still asynchronous, as if the pages had been evicted since. */
+  isCached(): boolean {
+    return true
+  }
+
+  // Only Windows has handles, and it has no regions.
+  openDescriptor(): void {}
+
+  onUnused(): void {}
 
   get length(): number {
     return this.#file.length
@@ -420,6 +455,7 @@ class OpenFile implements DiskFile, Evictable {
 
   truncate(length: number): void {
     this.#reopen()
+    this.disk.openRegions?.truncated(this, length)
     this.#file.truncate(length)
     this.#file.modifiedMs = this.disk.now()
   }

@@ -8,6 +8,7 @@ import {
   type DiskReadCallback,
   type DiskSpace,
   type DiskStat,
+  type FileRegions,
   type RenameOptions,
 } from '../../env/disk/disk.js'
 import type { DiskOperation } from './fault-spec.js'
@@ -145,6 +146,10 @@ class FaultyFile implements DiskFile {
 
   get length(): number {
     return this.file.length
+  }
+
+  get regions(): FileRegions | undefined {
+    return this.file.regions
   }
 
   write(buffers: readonly Buffer[], position: number, done: DiskCallback): void {

@@ -10,6 +10,7 @@ import {
   recordsCount,
 } from '../../protocol/records/batch.js'
 import { nextMessage } from '../../protocol/records/legacy/message.js'
+import { RecordRegion } from '../../protocol/records/record-region.js'
 import type { FetchResponse } from '../../protocol/schema/fetch.js'
 
 export type FetchedPartition = FetchResponse['responses'][number]['partitions'][number]
@@ -32,6 +33,7 @@ export interface SentRecords {
 /** Summarizes the records of a Fetch response from their batch headers. */
 export function summarizeRecords(fetched: FetchedPartition, fetchOffset: number): SentRecords {
   const { records, abortedTransactions } = fetched
+  if (records instanceof RecordRegion) return summarizeRegion(records, fetchOffset)
   const aborted = abortedTransactions?.length
     ? new AbortedTransactions(abortedTransactions)
     : undefined
@@ -50,6 +52,14 @@ export function summarizeRecords(fetched: FetchedPartition, fetchOffset: number)
     add(sent, nextOffset(records, at), isHidden ? 0 : recordsCount(records, at))
   }
   return sent
+}
+
+function summarizeRegion(
+  { baseOffset, endOffset }: RecordRegion,
+  fetchOffset: number,
+): SentRecords {
+  const count = endOffset - Math.max(baseOffset, fetchOffset)
+  return { count, aborted: 0, markers: 0, baseOffset: Math.min(baseOffset, fetchOffset), endOffset }
 }
 
 function add(sent: SentRecords, endOffset: number, count: number): void {

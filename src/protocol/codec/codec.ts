@@ -86,6 +86,13 @@ export function encodeToBuffer<V, I>(message: Message<V, I>, version: number, in
   return writer.toBuffer()
 }
 
+/** Returns the size of a message in bytes. Its records may be regions. */
+export function encodedSize<V, I>(message: Message<V, I>, version: number, input: I): number {
+  const writer = new Writer()
+  writeMessage(writer, message, version, input)
+  return writer.length
+}
+
 /** Appends a message to `writer`. */
 export function writeMessage<V, I>(
   writer: Writer,

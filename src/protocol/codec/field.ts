@@ -5,6 +5,7 @@ import {
   type Versions,
   type VersionText,
 } from './versions.js'
+import type { RecordsInput } from './writer.js'
 
 /** The all-zero id, which Kafka uses for "none". */
 export const ZERO_UUID = 'AAAAAAAAAAAAAAAAAAAAAA'
@@ -179,7 +180,7 @@ export const string = primitive<string>('string')
 /** Decodes to a view of the message buffer. */
 export const bytes = primitive<Buffer, Uint8Array>('bytes')
 /** Record batches. Decodes to a view; encoding accepts several chunks and does not copy them. */
-export const records = primitive<Buffer, Buffer | readonly Buffer[]>('records')
+export const records = primitive<Buffer, RecordsInput>('records')
 
 function entity<Value>(kind: PrimitiveKind, entityType: EntityType): Field<Value, Value, false> {
   return new Field({ kind }, { ...PLAIN, entityType })

@@ -108,12 +108,22 @@ export function encodeResponseFrame<V, I>(
   correlationId: number,
   body: I,
 ): Buffer[] {
+  return writeResponse(message, apiVersion, correlationId, body).frame()
+}
+
+/** Returns a writer that contains a response frame, whose records may be regions. */
+export function writeResponse<V, I>(
+  message: Message<V, I>,
+  apiVersion: number,
+  correlationId: number,
+  body: I,
+): Writer {
   const writer = new Writer()
   writer.beginFrame()
   const headerVersion = responseHeaderVersion(message.key, apiVersion)
   writeMessage(writer, ResponseHeader, headerVersion, { correlationId })
   writeMessage(writer, message, apiVersion, body)
-  return writer.frame()
+  return writer
 }
 
 export interface DecodedResponse<V> {

@@ -3,6 +3,7 @@ export {
   type Decoded,
   decode,
   encode,
+  encodedSize,
   encodeToBuffer,
   writeMessage,
 } from './codec.js'

@@ -1,6 +1,11 @@
+import type { Chunk } from '../../env/disk/disk.js'
 import { isBytes } from '../../util/realms.js'
 import { writeBigInt64, writeInt32 } from '../big-endian.js'
+import { RecordRegion } from '../records/record-region.js'
 import { putUuid } from './uuid.js'
+
+/** The value of a records field. Only {@link Writer.frameWithRegions} can return a region. */
+export type RecordsInput = Buffer | readonly Buffer[] | RecordRegion
 
 /** A value that can't be put into the bytes it is for: a mistake of the caller. */
 export class EncodeError extends Error {
@@ -30,7 +35,9 @@ export class Writer {
   private position = 0
   /** Where in `buffer` the bytes begin that aren't in `done`. */
   private start = 0
-  private done: Buffer[] = []
+  private done: Chunk[] = []
+  /** Whether a region has been written. */
+  hasRegions = false
   private doneBytes = 0
 
   /** Bytes written so far. */
@@ -40,6 +47,11 @@ export class Writer {
 
   /** What was written, in order. The writer is used up by it. */
   chunks(): Buffer[] {
+    if (this.hasRegions) throw new EncodeError('A file region can only be sent to a socket')
+    return this.finish() as Buffer[]
+  }
+
+  private finish(): Chunk[] {
     this.cut()
     this.buffer = USED_UP
     this.position = this.start = 0
@@ -166,22 +178,22 @@ export class Writer {
     else this.compactBytes(value, field)
   }
 
-  records(value: Buffer | readonly Buffer[], field: string): void {
+  records(value: RecordsInput, field: string): void {
     this.put32(recordBytes(value, field))
     this.recordChunks(value)
   }
 
-  nullableRecords(value: Buffer | readonly Buffer[] | null, field: string): void {
+  nullableRecords(value: RecordsInput | null, field: string): void {
     if (value === null) this.put32(-1)
     else this.records(value, field)
   }
 
-  compactRecords(value: Buffer | readonly Buffer[], field: string): void {
+  compactRecords(value: RecordsInput, field: string): void {
     this.uvarint(recordBytes(value, field) + 1)
     this.recordChunks(value)
   }
 
-  nullableCompactRecords(value: Buffer | readonly Buffer[] | null, field: string): void {
+  nullableCompactRecords(value: RecordsInput | null, field: string): void {
     if (value === null) this.byte(0)
     else this.compactRecords(value, field)
   }
@@ -214,6 +226,13 @@ export class Writer {
   frame(): Buffer[] {
     const chunks = this.chunks()
     writeInt32(chunks[0]!, 0, this.doneBytes - 4)
+    return chunks
+  }
+
+  /** Like {@link frame}, but passes file regions through. */
+  frameWithRegions(): Chunk[] {
+    const chunks = this.finish()
+    writeInt32(chunks[0] as Buffer, 0, this.doneBytes - 4)
     return chunks
   }
 
@@ -313,16 +332,20 @@ export class Writer {
     this.position = end + moved
   }
 
-  private recordChunks(value: Buffer | readonly Buffer[]): void {
+  private recordChunks(value: RecordsInput): void {
     if (Buffer.isBuffer(value)) this.recordChunk(value)
-    else for (const chunk of value) this.recordChunk(chunk)
+    else if (value instanceof RecordRegion) {
+      this.hasRegions = true
+      this.addChunk(value.region)
+    } else for (const chunk of value) this.recordChunk(chunk)
   }
 
   private recordChunk(chunk: Buffer): void {
-    if (chunk.length < COPY_RECORDS_BELOW) {
-      this.raw(chunk)
-      return
-    }
+    if (chunk.length < COPY_RECORDS_BELOW) this.raw(chunk)
+    else this.addChunk(chunk)
+  }
+
+  private addChunk(chunk: Chunk): void {
     this.cut()
     this.done.push(chunk)
     this.doneBytes += chunk.length
@@ -354,8 +377,8 @@ export class Writer {
   }
 }
 
-function recordBytes(value: Buffer | readonly Buffer[], field: string): number {
-  if (Buffer.isBuffer(value)) return value.length
+function recordBytes(value: RecordsInput, field: string): number {
+  if (Buffer.isBuffer(value) || value instanceof RecordRegion) return value.length
   if (!Array.isArray(value)) failValue(value, 'record batches', field)
   let length = 0
   for (const chunk of value) length += chunk.length

@@ -9,6 +9,7 @@ import {
   type DiskSpace,
   type DiskStat,
   diskError,
+  type FileRegions,
   type RenameOptions,
 } from '../../env/disk/disk.js'
 
@@ -150,6 +151,10 @@ class DeferredFile implements DiskFile {
 
   get length(): number {
     return this.#file?.length ?? 0
+  }
+
+  get regions(): FileRegions | undefined {
+    return this.#file?.regions
   }
 
   write(buffers: readonly Buffer[], position: number, done: DiskCallback): void {

@@ -88,6 +88,13 @@ export class OffsetIndex {
     return slot < this.#entries.count ? this.#entry(slot).position : undefined
   }
 
+  /** Returns the position of the last entry at or before `position`, or the start of the segment. */
+  positionUpTo(position: number): number {
+    const bytes = this.#entries.buffer
+    return this.#entry(this.#entries.lastWhere((at) => readInt32(bytes, at + 4) <= position))
+      .position
+  }
+
   /**
    * Returns the offset of the first entry at or after `position`, if any. The index's first entry matches
    * only if it is after `position`, as in Kafka's `AbstractIndex.binarySearch`.

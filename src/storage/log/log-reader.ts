@@ -1,9 +1,11 @@
 import { DiskError } from '../../env/disk/disk.js'
 import { runInSlices } from '../../env/time/scheduler.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import type { RecordRegion } from '../../protocol/records/record-region.js'
+import { readRegion } from '../segment/region-reader.js'
 import type { LogSegment } from '../segment/segment.js'
 import { readSegment } from '../segment/segment-reader.js'
-import type { CommittedSlice, LogSlice, TimestampAndOffset } from './log.js'
+import type { CommittedSlice, LogSlice, RegionSlice, TimestampAndOffset } from './log.js'
 import type { LogAvailability } from './log-availability.js'
 import { storageError } from './log-availability.js'
 import type { LogContext } from './log-context.js'
@@ -69,6 +71,41 @@ export class LogReader {
     return availability.attempt(() => this.#readFrom(index, read))
   }
 
+  readRegion(read: Omit<LogRead, 'minOneBatch'>): RegionSlice | undefined {
+    const { availability, offsets } = this.log
+    const { offset, maxBytes, isCommitted } = read
+    const upToOffset = Math.min(read.upToOffset, isCommitted ? offsets.lastStable : offsets.end)
+    if (offset < offsets.start || offset >= upToOffset) return undefined
+    availability.requireOnline()
+    const index = this.#segments.indexOf(offset)
+    const segment = this.#segments.at(index)
+    if (segment === undefined || segment.isDeleted) return undefined
+    return availability.attempt(() => {
+      const endPosition = () => this.#endPosition(index, upToOffset)
+      const records = readRegion({ segment, offset, maxBytes, endPosition })
+      return records && this.#completeRegion(records, read)
+    })
+  }
+
+  #completeRegion(
+    records: RecordRegion,
+    { offset, isCommitted }: Pick<LogRead, 'offset' | 'isCommitted'>,
+  ): RegionSlice {
+    const { end } = this.log.offsets
+    const abortedTransactions = isCommitted
+      ? abortedTxnsOfSlice(this.#segments, offset, records.length, end)
+      : []
+    const release = (): void => records.region.release()
+    return { records, firstEntryIncomplete: false, abortedTransactions, release }
+  }
+
+  /** Returns the position in the segment at `index` up to which a read may go. */
+  #endPosition(index: number, upToOffset: number): number {
+    const segment = this.#segments.at(index)!
+    const endOffset = this.#segments.at(index + 1)?.baseOffset ?? this.log.offsets.end
+    return upToOffset < endOffset ? segment.positionOf(upToOffset) : segment.visibleSize
+  }
+
   /** Keeps reads in flight from returning the records that will replace the truncated ones. */
   onTruncated(endOffset: number): void {
     for (const read of this.#inFlight) read.upToOffset = Math.min(read.upToOffset, endOffset)
@@ -80,15 +117,13 @@ export class LogReader {
     for (let index = first; ; index++) {
       const segment = this.#segments.at(index)
       if (segment === undefined || segment.baseOffset >= upToOffset) return EMPTY_SLICE
-      const next = this.#segments.at(index + 1)
-      const endsHere = upToOffset < (next?.baseOffset ?? this.log.offsets.end)
       const slice = readSegment(this.context.buffers, {
         segment,
         offset,
         maxBytes,
-        endPosition: endsHere ? segment.positionOf(upToOffset) : segment.visibleSize,
+        endPosition: this.#endPosition(index, upToOffset),
         minOneBatch,
-        isOld: next !== undefined,
+        isOld: segment !== this.#segments.active,
       })
       if (slice instanceof Promise) return this.#awaitSegment(segment, slice, read)
       if (slice !== undefined) return this.#complete(slice, read)

@@ -121,6 +121,9 @@ export class LogTruncation {
     }
     snapshots.removeAfter(offset)
     await flushDirectory()
+    const { file, size } = segments.active!
+    const { regions } = file
+    if (regions) await this.#await(completed((done) => regions.prepareTruncation(size, done)))
     segments.active!.truncateFile()
     await this.#await(completed((done) => segments.active!.sync(done)))
     await this.#await(completed((done) => epochs.flush(done)))

@@ -1,4 +1,5 @@
 import type { KafkaError } from '../../protocol/errors.js'
+import type { RecordRegion } from '../../protocol/records/record-region.js'
 import type { AbortedTxn } from '../index/transaction-index.js'
 import type { TransactionalBatch, VerificationGuard } from '../producer/transaction-verification.js'
 import type { LogConfig } from './log-config.js'
@@ -87,6 +88,13 @@ export interface LogSlice {
 /** A slice for a `read_committed` consumer (KIP-98). */
 export interface CommittedSlice extends LogSlice {
   /** Every aborted transaction with records in the slice, and possibly some that start after it. */
+  readonly abortedTransactions: AbortedTxn[]
+}
+
+/** Like a {@link LogSlice}, but the batches are still in their file. */
+export interface RegionSlice extends Omit<LogSlice, 'records'> {
+  readonly records: RecordRegion
+  /** As in {@link CommittedSlice}. Empty unless the read was for a `read_committed` consumer. */
   readonly abortedTransactions: AbortedTxn[]
 }
 
@@ -215,6 +223,19 @@ export interface Log {
     upToOffset: number,
     minOneBatch: boolean,
   ): CommittedSlice | Promise<CommittedSlice>
+
+  /**
+   * Returns the batches of {@link read} or {@link readCommitted} without reading them.
+   *
+   * @returns undefined if the caller must use those methods, which also report an invalid offset
+   * @throws KafkaError KAFKA_STORAGE_ERROR
+   */
+  readRegion(
+    offset: number,
+    maxBytes: number,
+    upToOffset: number,
+    isCommitted: boolean,
+  ): RegionSlice | undefined
 
   /**
    * Returns the size of the batches from the one that contains `offset` up to, but excluding, the one that

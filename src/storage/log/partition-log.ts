@@ -15,6 +15,7 @@ import type {
   LogCallback,
   LogSlice,
   ProducerSummary,
+  RegionSlice,
   SegmentStart,
   TimestampAndOffset,
   TransactionContext,
@@ -180,6 +181,16 @@ export class PartitionLog implements Log, AvailabilityOwner {
     this.#writer.queue.noteRead()
     const read = { offset, maxBytes, upToOffset, minOneBatch, isCommitted: true }
     return this.#reader.read(read) as CommittedSlice | Promise<CommittedSlice>
+  }
+
+  readRegion(
+    offset: number,
+    maxBytes: number,
+    upToOffset: number,
+    isCommitted: boolean,
+  ): RegionSlice | undefined {
+    this.#writer.queue.noteRead()
+    return this.#reader.readRegion({ offset, maxBytes, upToOffset, isCommitted })
   }
 
   bytesBetween(offset: number, upToOffset: number): number {

@@ -11,19 +11,30 @@ const BATCHES_BYTES = 1024 * 1024
  */
 export type BatchVisitor = (bytes: Buffer, at: number, position: number) => boolean
 
+/** A file from which headers are read. */
+export interface HeaderSource extends Pick<DiskFile, 'readSync'> {
+  /** The size of each read (default: 16 KB). */
+  readonly windowBytes?: number
+}
+
 /**
  * Visits the batch headers between two file positions, synchronously, so the range should be short. A batch
  * must start at `from`.
  *
  * @returns the position of the first batch that was rejected or is incomplete
  */
-export function scanHeaders(file: DiskFile, from: number, to: number, visit: BatchVisitor): number {
+export function scanHeaders(
+  file: HeaderSource,
+  from: number,
+  to: number,
+  visit: BatchVisitor,
+): number {
   let window = Buffer.alloc(0)
   let windowAt = 0
   let position = from
   while (to - position >= HEADER_SIZE) {
     if (position + HEADER_SIZE > windowAt + window.length) {
-      window = Buffer.allocUnsafe(Math.min(HEADERS_BYTES, to - position))
+      window = Buffer.allocUnsafe(Math.min(file.windowBytes ?? HEADERS_BYTES, to - position))
       window = window.subarray(0, file.readSync(window, 0, window.length, position))
       windowAt = position
       if (window.length < HEADER_SIZE) break

@@ -14,6 +14,7 @@ import type { AbortedTxn, TransactionIndex } from '../index/transaction-index.js
 import type { LogConfig } from '../log/log-config.js'
 import type { LogContext } from '../log/log-context.js'
 import { scanHeaders } from './batch-scan.js'
+import { PlainBatches } from './plain-batches.js'
 import { SegmentFiles, SegmentIndexes } from './segment-indexes.js'
 
 /** A log file and its indexes (Kafka's `LogSegment`). The last segment of a log is the active one. */
@@ -26,6 +27,8 @@ export class LogSegment {
   syncedSize = 0
   readonly createdMs: number
   readonly indexes: SegmentIndexes
+  /** Known only for the batches that this process has appended or recovered. */
+  readonly plainBatches = new PlainBatches()
   readonly #files: SegmentFiles
   #file: DiskFile | undefined
   #isOffline = false
@@ -175,6 +178,7 @@ export class LogSegment {
     const size = batchSize(bytes, at)
     this.#bytesSinceLastIndexEntry += size
     this.indexes.markChanged()
+    this.plainBatches.add(bytes, at, this.size)
     this.size += size
   }
 
@@ -280,6 +284,7 @@ export class LogSegment {
     this.#visibleMax = undefined
     this.#firstTimestamp = undefined
     this.#bytesSinceLastIndexEntry = 0
+    this.plainBatches.truncateTo(0)
     this.size = 0
   }
 
@@ -303,6 +308,7 @@ export class LogSegment {
 
   /** Sets the number of valid bytes in the file. No write may be in flight. */
   setSize(size: number): void {
+    this.plainBatches.truncateTo(size)
     this.size = size
     this.visibleSize = size
     this.#visibleMax = undefined

@@ -1,4 +1,4 @@
-import type { MemoryDisk } from '../../../src/env/disk/memory-disk.js'
+import type { Disk } from '../../../src/env/disk/disk.js'
 import { silentLogger } from '../../../src/env/logger.js'
 import { systemNetwork } from '../../../src/env/net/node-network.js'
 import { systemRandom } from '../../../src/env/random.js'
@@ -11,12 +11,13 @@ export const DIRECTORY = '/data'
 
 /** Returns the options for a broker on a free port, with its data on `disk`. */
 export function optionsOf(
-  disk: MemoryDisk,
+  disk: Disk,
   properties: Record<string, string> = {},
+  directory = DIRECTORY,
 ): ServerOptions {
   const defaults = nodeProperties(new Map(), {
     disk,
-    directories: [DIRECTORY],
+    directories: [directory],
     host: '127.0.0.1',
     port: 0,
   })

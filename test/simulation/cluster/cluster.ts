@@ -5,6 +5,7 @@ import type { Clock } from '../../../src/env/time/clock.js'
 import { assertInvariant } from '../../support/broken-invariant.js'
 import type { ClientEnvironment } from '../../support/cluster/client.js'
 import { FAST_FAILOVER_CONFIG, type Roles } from '../../support/cluster/node-config.js'
+import { Variation } from '../../support/variation.js'
 import { VirtualWorld } from '../../support/virtual-world.js'
 import { newCounters } from './counters.js'
 import { IsrEntries } from './isr-entries.js'
@@ -53,6 +54,8 @@ export interface ClusterOptions {
   readonly settings?: Readonly<Record<string, number>>
   /** Whether each broker has two log directories and a separate metadata log directory. */
   readonly hasSeveralDisks?: boolean
+  /** Whether disks and sockets support file regions. */
+  readonly hasRegions?: boolean
   /** Whether an operator responds to refused starts. Otherwise, a refusal fails the run. */
   readonly hasOperator?: boolean
   readonly observer?: Observer
@@ -96,6 +99,7 @@ export class SimulatedCluster implements ClientEnvironment {
         trace: (text) => this.trace(`${machineName(id)} ${text}`),
       })
     })
+    if (options.hasRegions) this.#enableRegions()
     const isrEntries = new IsrEntries(this.machines)
     this.world.onEvent = () => {
       if (++this.events > EVENTS_MAX) throw new Error(`more than ${EVENTS_MAX} events`)
@@ -104,6 +108,20 @@ export class SimulatedCluster implements ClientEnvironment {
       }
       isrEntries.check()
       options.check?.()
+    }
+  }
+
+  /** Sends a few regions so slowly that their files change, or that they are loaded into memory. */
+  #enableRegions(): void {
+    const variation = new Variation(this.options.seed)
+    for (const { disk } of this.machines) disk.regions = { minBytes: 100, holdMs: 50, maxFiles: 4 }
+    this.world.network.regionPace = {
+      pieceBytes: 256,
+      delayMs: () => (variation.chance(0.02) ? variation.int(150) : 0),
+      onEnded: (error) => {
+        if (error === null) this.counters['sent regions']++
+        else this.trace(`a region fails: ${error.message}`)
+      },
     }
   }
 

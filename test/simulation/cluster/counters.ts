@@ -2,7 +2,7 @@ import type { Scenario } from './scenario.js'
 
 /** The counted events, by the part of a scenario that mainly causes them. */
 const EVENTS = {
-  any: ['flushes', 'truncations', 'reloaded replicas', 'ELR elections'],
+  any: ['flushes', 'truncations', 'reloaded replicas', 'ELR elections', 'sent regions'],
   churn: [
     'config changes',
     'record deletions',

@@ -49,6 +49,7 @@ export class Observer {
   interceptor(brokerOf: () => BrokerServices | undefined): RequestInterceptor {
     const checks = new WeakMap<Exchange, (response: never) => void>()
     return {
+      acceptsRegions: true,
       intercept: (exchange, proceed) => {
         const listener = this.#listeners.get(exchange.handler.request)
         const broker = listener && brokerOf()

@@ -71,6 +71,11 @@ const COORDINATOR_SETTINGS = {
   'transaction.abort.timed.out.transaction.cleanup.interval.ms': 1_000,
 }
 
+/** Seeds of former failures, which keep their runs. */
+const SEEDS_WITHOUT_REGIONS = new Set([
+  32, 346, 1824, 2203, 10162, 10418, 20463, 30381, 771074, 771105, 2102061, 4000220, 4010067,
+])
+
 /** The topology, workloads and broker settings of a run. */
 export interface Scenario {
   readonly roles: readonly Roles[]
@@ -83,6 +88,8 @@ export interface Scenario {
   readonly groupProtocol: GroupProtocol
   /** Brokers have several directories, between which replicas move, and which fail. */
   readonly hasSeveralDisks: boolean
+  /** Fetched records stay in their file until they are sent. */
+  readonly hasRegions: boolean
 }
 
 export function scenarioOf(seed: number): Scenario {
@@ -117,5 +124,6 @@ export function scenarioOf(seed: number): Scenario {
     groupProtocol: pick('classic', 'consumer', 'consumer'),
     // Simultaneous power failures leave no margin for the loss of a disk.
     hasSeveralDisks: pick(false, true) && !flushesEveryAppend,
+    hasRegions: !SEEDS_WITHOUT_REGIONS.has(seed),
   }
 }

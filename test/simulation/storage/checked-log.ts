@@ -20,6 +20,7 @@ import type { PartitionLog } from '../../../src/storage/log/partition-log.js'
 import type { LogSegment } from '../../../src/storage/segment/segment.js'
 import { keyed } from '../../support/storage/cleaner/cleaner-fixture.js'
 import { verify } from '../../support/storage/storage-fixture.js'
+import type { Variation } from '../../support/variation.js'
 import { LogModel, type ModelBatch } from './log-model.js'
 
 export const RETENTION_MS = 200
@@ -28,6 +29,7 @@ const PRODUCERS = 3
 
 export interface World {
   readonly random: Random
+  readonly variation: Variation
   readonly clock: Clock
   /** Records that something happened, for the trace and for coverage. */
   note(event: string, detail?: string): void

@@ -10,7 +10,9 @@ import { offsetOfFile } from '../../../src/storage/file-names.js'
 import type { LogConfig } from '../../../src/storage/log/log-config.js'
 import { SimulatedMachine } from '../../support/storage/simulated-machine.js'
 import { logConfig, namesIn } from '../../support/storage/storage-fixture.js'
+import { Variation } from '../../support/variation.js'
 import { CheckedLog, pick, RETENTION_MS, type World } from './checked-log.js'
+import { REGIONS, readRegionSlowly } from './region-reads.js'
 
 const TOPICS = ['a', 'b']
 const RESTARTS = 6
@@ -42,6 +44,7 @@ function randomConfig(random: Random): LogConfig {
 class StorageSimulation implements World {
   readonly events = new Set<string>()
   readonly random: Random
+  readonly variation: Variation
   readonly #machine: SimulatedMachine
   readonly #logs: CheckedLog[]
   readonly #inFlight = new Set<Promise<unknown>>()
@@ -56,9 +59,12 @@ class StorageSimulation implements World {
   constructor(
     seed: number,
     private readonly platform: DiskPlatform,
+    private readonly hasRegions: boolean,
   ) {
     this.random = seededRandom(seed)
     this.#machine = new SimulatedMachine(this.random, () => this.#check(), platform)
+    this.variation = new Variation(seed)
+    if (hasRegions) this.#machine.disk.regions = REGIONS
     this.#slowestMs = 1 + this.random.int(8)
     this.#logs = TOPICS.map((topic) => this.#newLog(topic))
   }
@@ -143,6 +149,7 @@ class StorageSimulation implements World {
   }
 
   async #step(log: CheckedLog): Promise<void> {
+    if (this.hasRegions && this.variation.chance(0.2)) this.track(readRegionSlowly(this, log.log))
     const kind = this.random.fraction() * 100
     if (kind < 25) await this.#runEvents(this.random.int(16))
     else if (kind < 26) await this.#machine.wait(RETENTION_MS / 2)
@@ -273,12 +280,19 @@ class StorageSimulation implements World {
 /**
  * Runs the seeds from `from` to `to`, and returns the failures and the kinds of event that occurred.
  * Set `SIMULATION_TRACE=1` to print every operation.
+ *
+ * @param hasRegions false repeats the runs of seeds that were recorded without regions
  */
-export async function simulateStorage(from: number, to: number, platform: DiskPlatform = 'linux') {
+export async function simulateStorage(
+  from: number,
+  to: number,
+  platform: DiskPlatform = 'linux',
+  hasRegions = true,
+) {
   const failures: string[] = []
   const events = new Set<string>()
   for (let seed = from; seed <= to; seed++) {
-    const simulation = new StorageSimulation(seed, platform)
+    const simulation = new StorageSimulation(seed, platform, hasRegions)
     await simulation.run().catch((error: Error) => failures.push(`seed ${seed}: ${error.stack}`))
     for (const event of simulation.events) events.add(event)
   }

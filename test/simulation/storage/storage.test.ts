@@ -11,6 +11,9 @@ const EXPECTED_EVENTS = [
   'power loss',
   'read overtaken by retention',
   'records compacted',
+  'region of a removed segment read',
+  'region read',
+  'region truncated',
   'retention',
   'truncate fully',
   'truncated',
@@ -43,6 +46,6 @@ for (const platform of ['windows', 'macos'] as const) {
 
 t.test('a transaction stays complete after compaction has removed its marker', async (t) => {
   for (const seed of [200_693, 200_801, 201_839]) {
-    t.strictSame((await simulateStorage(seed, seed)).failures, [])
+    t.strictSame((await simulateStorage(seed, seed, 'linux', false)).failures, [])
   }
 })

@@ -89,7 +89,10 @@ export class CarefulSimulation {
     isActive = false
     await world.run(Promise.all(producers))
     await world.run(this.#checkRecords())
-    return { faults: this.#counts, counters: {} }
+    return {
+      faults: this.#counts,
+      counters: { 'sent regions': this.cluster.counters['sent regions'] },
+    }
   }
 
   async #perform(name: string, action: () => Promise<void>): Promise<void> {

@@ -72,7 +72,8 @@ export class OperatorSimulation {
     await world.run(this.#whileProducing(() => this.#failover()))
     const restore = await world.run(new BackupRestores(this.cluster, this.#usedLedgers).run())
     const faults = { ...this.#operator.counts, [restore]: 1 }
-    return { faults, counters: { 'records set aside': setAside } }
+    const sentRegions = this.cluster.counters['sent regions']
+    return { faults, counters: { 'records set aside': setAside, 'sent regions': sentRegions } }
   }
 
   get #usedLedgers(): Ledger[] {

@@ -1,0 +1,131 @@
+import { randomBytes } from 'node:crypto'
+import { once } from 'node:events'
+import net from 'node:net'
+import t, { type Test } from 'tap'
+import type { Chunk, DiskError, FileRegion } from '../../../../src/env/disk/disk.js'
+import { NodeDisk } from '../../../../src/env/disk/node-disk.js'
+import { NodeSocket } from '../../../../src/env/net/node-socket.js'
+import { buildBatch } from '../../../../src/protocol/records/index.js'
+import type { Log } from '../../../../src/storage/log/log.js'
+import { completed } from '../../../../src/util/completed.js'
+import { skipOnWindows } from '../../../support/platform.js'
+import {
+  append,
+  logConfig,
+  MEGABYTE,
+  managerOptions,
+  startManager,
+  TOPIC_ID,
+} from '../../../support/storage/storage-fixture.js'
+import { temporaryDirectory } from '../../../support/teardown.js'
+import { until } from '../../../support/until.js'
+
+const BATCH_BYTES = 50_000
+/** More than the buffers of a connection hold. */
+const STALLING_BATCHES = 400
+const HEADER = Buffer.from('header')
+const withRegions = skipOnWindows('no regions')
+
+async function appendBatches(log: Log, count: number): Promise<void> {
+  const batch = () => buildBatch({ records: [{ value: randomBytes(BATCH_BYTES) }] })
+  await Promise.all(Array.from({ length: count }, () => append(log, batch())))
+}
+
+/** Returns a log on the real disk, and a connection whose client does not read yet. */
+async function setUp(t: Test, batches: number) {
+  const directories = [temporaryDirectory(t)]
+  const manager = await startManager(managerOptions({ disk: new NodeDisk(), directories }))
+  const log = manager.getOrCreateLog(
+    { topic: 'a', partition: 0 },
+    { topicId: TOPIC_ID, config: logConfig() },
+  )
+  await appendBatches(log, batches)
+  const server = net.createServer().listen(0, '127.0.0.1')
+  await once(server, 'listening')
+  const client = net.connect((server.address() as net.AddressInfo).port, '127.0.0.1').pause()
+  const socket = new NodeSocket((await once(server, 'connection'))[0])
+  const failures: DiskError[] = []
+  const ignore = (): void => {}
+  socket.start({
+    onData: ignore,
+    onDrain: ignore,
+    onEnd: ignore,
+    onClose: ignore,
+    onRegionFailed: (error) => failures.push(error),
+  })
+  t.teardown(async () => {
+    client.destroy()
+    socket.destroy()
+    server.close()
+    await manager.close()
+  })
+  const receive = async (): Promise<Buffer> => {
+    socket.end()
+    return Buffer.concat(await client.toArray())
+  }
+  return { log, client, socket, failures, receive }
+}
+
+/** Returns a region and its bytes. Reading them restores the estimate of the page cache, which a busy machine resets. */
+function openRegion(
+  log: Log,
+  offset: number,
+  maxBytes: number,
+): Promise<{ region: FileRegion; bytes: Buffer }> {
+  return until(async () => {
+    ;(await log.read(0, 100 * MEGABYTE, log.logEndOffset, true)).release()
+    const { records } = await log.read(offset, maxBytes, log.logEndOffset, true)
+    const slice = log.readRegion(offset, maxBytes, log.logEndOffset, false)
+    return slice && { region: slice.records.region, bytes: records }
+  })
+}
+
+t.test('regions and buffers arrive in order', withRegions, async (t) => {
+  const { log, socket, receive } = await setUp(t, STALLING_BATCHES)
+  const expected: Buffer[] = []
+  const completions: number[] = []
+  for (const [index, maxBytes] of [140_000, 256 * 1024, 12 * MEGABYTE, 999_999].entries()) {
+    const [one, other] = [
+      await openRegion(log, index, maxBytes),
+      await openRegion(log, 0, maxBytes),
+    ]
+    const chunks: Chunk[] = [HEADER, one.region, other.region, ...(index % 2 ? [HEADER] : [])]
+    socket.writeRegions(chunks, () => completions.push(index))
+    socket.write([HEADER])
+    expected.push(HEADER, one.bytes, other.bytes, ...(index % 2 ? [HEADER] : []), HEADER)
+  }
+  const received = await receive()
+  t.ok(received.equals(Buffer.concat(expected)))
+  t.same(completions, [0, 1, 2, 3])
+  t.same([socket.queuedBytes, socket.sentBytes], [0, received.length])
+})
+
+t.test('a truncation during a send closes the connection', withRegions, async (t) => {
+  const { log, socket, failures, receive } = await setUp(t, STALLING_BATCHES)
+  const { region, bytes } = await openRegion(log, 0, 100 * MEGABYTE)
+  let isDone = false
+  socket.writeRegions([region, HEADER], () => {
+    isDone = true
+  })
+  await until(() => socket.sentBytes > 0)
+  await completed((done) => log.truncateTo(1, done))
+  await appendBatches(log, STALLING_BATCHES)
+  const received = await receive()
+  t.ok(received.length < bytes.length)
+  t.ok(received.equals(bytes.subarray(0, received.length)), 'the start has the old bytes')
+  await until(() => isDone)
+  t.same([failures.map(({ code }) => code), socket.queuedBytes], [['ESTALE'], 0])
+})
+
+t.test('a disconnect completes the writes, and is no failure', withRegions, async (t) => {
+  const { log, client, socket, failures } = await setUp(t, STALLING_BATCHES)
+  let completions = 0
+  for (let count = 0; count < 2; count++) {
+    const { region } = await openRegion(log, 0, 100 * MEGABYTE)
+    socket.writeRegions([HEADER, region], () => completions++)
+  }
+  await until(() => socket.sentBytes > 0)
+  client.resetAndDestroy()
+  await until(() => completions === 2)
+  t.same([failures, socket.queuedBytes], [[], 0])
+})
