@@ -39,6 +39,14 @@ export interface FileRegion {
   readonly remaining: number
   /** Fills the buffer with the next bytes, synchronously if they are probably cached. One read may be in flight. */
   read(buffer: Buffer, done: DiskCallback): void
+  /** The number of next bytes that {@link sendTo} can send now. The last bytes must always be read. */
+  readonly sendableBytes: number
+  /**
+   * Passes the next bytes, at most {@link sendableBytes}, to a socket's descriptor without copying them.
+   *
+   * @returns their number, which is smaller if the socket is full, and after an error
+   */
+  sendTo(socket: number, length: number): number
   /** Releases the file. Idempotent. */
   release(): void
 }

@@ -22,6 +22,7 @@ import { NodeFile, WritePace } from './node-file.js'
 import { OpenFiles } from './open-files.js'
 import { OpenRegions, type RegionOptions } from './open-regions.js'
 import { PageCache } from './page-cache.js'
+import { Sendfile } from './sendfile.js'
 import { IS_WINDOWS, systemRetryHost } from './sharing-retry.js'
 
 /** An open file prevents renames on Windows. Other runtimes have not been measured. */
@@ -51,6 +52,7 @@ export class NodeDisk implements Disk {
   readonly #openFiles: OpenFiles
   readonly #pageCache = new PageCache()
   readonly #openRegions: OpenRegions | undefined
+  readonly #sendfile: Sendfile
   readonly #durable: DurableChanges
   readonly #deleter: AsyncFileDeleter
   readonly #sharing: FileSharing
@@ -71,6 +73,7 @@ export class NodeDisk implements Disk {
           after: (delayMs, task) => setTimeout(task, delayMs).unref(),
         })
       : undefined
+    this.#sendfile = new Sendfile(this.#openFiles)
     this.#durable = new DurableChanges(this.#openFiles)
     this.#deleter = new AsyncFileDeleter(this.#openFiles)
     this.#sharing = new FileSharing(this.#openFiles, {
@@ -88,6 +91,7 @@ export class NodeDisk implements Disk {
       this.#openFiles,
       this.#pageCache,
       this.#openRegions,
+      this.#sendfile,
     )
   }
 

@@ -11,6 +11,7 @@ import {
 import type { Evictable, OpenFiles } from './open-files.js'
 import { type OpenRegions, type RegionFile, RegionsOfFile } from './open-regions.js'
 import type { PageCache } from './page-cache.js'
+import { type Sendfile, sendfileEnd } from './sendfile.js'
 
 /**
  * Larger writes use the thread pool. Its overhead is small compared with the copy, and the event loop can
@@ -23,6 +24,8 @@ const SLOW_WRITE_MS = 5
 const FIRST_SLOW_PERIOD_MS = 30
 const MAX_SLOW_PERIOD_MS = 1000
 const SLOW_PERIOD_GROWTH = 4
+/** Bounds the time for which one call blocks the event loop if the pages are not cached after all. */
+const MAX_SENDFILE_BYTES = 1024 * 1024
 /** A synchronous read of this size restores the estimate of the page cache after a reset, which regions depend on. */
 const MIN_NOTED_READ_BYTES = 128 * 1024
 
@@ -63,6 +66,7 @@ interface Operation {
 export class NodeFile implements DiskFile, Evictable, RegionFile {
   length: number
   readonly identity: string
+  readonly device: number
   wasUsed = true
   readonly #number: number
   #fd: number | undefined
@@ -82,12 +86,14 @@ export class NodeFile implements DiskFile, Evictable, RegionFile {
     private readonly openFiles: OpenFiles,
     private readonly pageCache: PageCache,
     private readonly openRegions: OpenRegions | undefined,
+    private readonly sendfile: Sendfile,
   ) {
     this.#number = pageCache.addFile()
     const flags = fs.constants.O_RDWR | (create ? fs.constants.O_CREAT : 0)
     this.#fd = openFiles.attemptAt(path, () => fs.openSync(path, flags))
     const { size, dev, ino } = attempt(() => fs.fstatSync(this.#fd!))
     this.length = size
+    this.device = dev
     this.identity = `${dev}:${ino}`
     openFiles.add(this)
   }
@@ -107,6 +113,34 @@ export class NodeFile implements DiskFile, Evictable, RegionFile {
 
   isCached(position: number, length: number): boolean {
     return this.pageCache.contains(this.#number, position, length)
+  }
+
+  sendableBytes(position: number, end: number): number {
+    const length = Math.min(sendfileEnd(end) - position, MAX_SENDFILE_BYTES)
+    if (length <= 0 || this.sendfile.libcFor(this) === undefined) return 0
+    return this.isCached(position, length) ? length : 0
+  }
+
+  sendTo(socket: number, position: number, length: number): number {
+    const libc = this.sendfile.libcFor(this)!
+    const startMs = monotonicMs()
+    this.pageCache.beforeRead(startMs)
+    const sent = libc.sendfile(socket, this.#descriptor(), position, length)
+    this.pageCache.note(startMs, monotonicMs())
+    return Math.max(0, sent)
+  }
+
+  // The bytes may have been sent by an earlier process, so this does not depend on the use of this file.
+  async protectSentBytes(length: number): Promise<void> {
+    if (length === 0) return
+    const fd = this.#descriptor()
+    this.#reads++
+    try {
+      if (await this.sendfile.isSafe(this)) await this.sendfile.detach(fd, length)
+    } finally {
+      this.#reads--
+      this.#closeIfIdle()
+    }
   }
 
   openDescriptor(): void {
@@ -236,6 +270,7 @@ export class NodeFile implements DiskFile, Evictable, RegionFile {
     done: DiskReadCallback,
   ): void {
     const startedAt = monotonicMs()
+    this.pageCache.beforeRead(startedAt)
     let bytesRead: number
     try {
       bytesRead = this.readSync(buffer, offset, length, position)

@@ -1,7 +1,16 @@
 import { type DiskCallback, DiskError, type DiskFile, type FileRegion } from './disk.js'
 
-/** The open file of a region. */
-export interface RegionSource extends Pick<DiskFile, 'path' | 'read'> {
+/** The file from which a region gets its bytes. */
+export interface ReadableFile extends Pick<DiskFile, 'path' | 'read'> {
+  /** Returns how many bytes from `position` can be sent without a copy, in a region that ends at `end`. */
+  sendableBytes?(position: number, end: number): number
+  /** Sends such bytes, and returns how many the socket has accepted. */
+  sendTo?(socket: number, position: number, length: number): number
+}
+
+/** The owner of a region. */
+export interface RegionSource {
+  readonly file: ReadableFile
   /** Reports that a region no longer needs the file. */
   remove(region: OpenRegion): void
   /** Reports that the file could not be read. */
@@ -38,6 +47,16 @@ export class OpenRegion implements FileRegion {
   /** Whether the region still keeps its file open. */
   get isOpen(): boolean {
     return this.#source !== undefined
+  }
+
+  get sendableBytes(): number {
+    return this.#source?.file.sendableBytes?.(this.#position, this.end) ?? 0
+  }
+
+  sendTo(socket: number, length: number): number {
+    const sent = this.#source!.file.sendTo!(socket, this.#position, length)
+    this.#position += sent
+    return sent
   }
 
   read(buffer: Buffer, done: DiskCallback): void {
@@ -84,11 +103,13 @@ export class OpenRegion implements FileRegion {
       done(this.#closedError())
       return
     }
-    source.read(buffer, 0, buffer.length, position, false, (error, bytesRead) => {
+    source.file.read(buffer, 0, buffer.length, position, false, (error, bytesRead) => {
       if (this.isOpen && (error !== null || bytesRead < buffer.length)) {
         source.readFailed()
         const end = position + bytesRead
-        this.fail(error ?? new DiskError('EIO', `${source.path} has no data at position ${end}`))
+        this.fail(
+          error ?? new DiskError('EIO', `${source.file.path} has no data at position ${end}`),
+        )
       }
       // The file may have been truncated and rewritten during the read.
       done(this.isOpen ? null : this.#closedError())

@@ -1,5 +1,5 @@
-import { type DiskCallback, DiskError, type DiskFile, type FileRegions } from './disk.js'
-import { OpenRegion, type RegionSource } from './open-region.js'
+import { type DiskCallback, DiskError, diskError, type FileRegions } from './disk.js'
+import { OpenRegion, type ReadableFile, type RegionSource } from './open-region.js'
 
 export interface RegionOptions {
   /** The size below which a buffer costs less than a region. */
@@ -12,13 +12,15 @@ export interface RegionOptions {
 }
 
 /** An open file, as its regions use it. It must keep its descriptor while {@link RegionsOfFile.isInUse}. */
-export interface RegionFile extends Pick<DiskFile, 'path' | 'read'> {
+export interface RegionFile extends ReadableFile {
   /** The same for all open instances of one file, whatever their paths. */
   readonly identity: unknown
   /** Returns whether the range is probably in the page cache. */
   isCached(position: number, length: number): boolean
   /** Ensures that the descriptor is open. @throws DiskError */
   openDescriptor(): void
+  /** Keeps a truncation to `length` from changing the bytes that `sendTo` has passed to a socket. */
+  protectSentBytes?(length: number): Promise<void>
   /** Reports that the last region has been removed. */
   onUnused(): void
 }
@@ -83,10 +85,6 @@ export class RegionsOfFile implements FileRegions, RegionSource {
     private readonly all: OpenRegions,
   ) {}
 
-  get path(): string {
-    return this.file.path
-  }
-
   get minBytes(): number {
     return this.all.options.minBytes
   }
@@ -110,10 +108,14 @@ export class RegionsOfFile implements FileRegions, RegionSource {
 
   prepareTruncation(length: number, done: DiskCallback): void {
     this.all.truncated(this.file, length)
-    done(null)
+    const pending = this.file.protectSentBytes?.(length)
+    if (pending === undefined) done(null)
+    else
+      pending.then(
+        () => done(null),
+        (error) => done(diskError(error)),
+      )
   }
-
-  readonly read: RegionSource['read'] = (...args) => this.file.read(...args)
 
   readFailed(): void {
     this.#hasFailed = true
@@ -129,7 +131,7 @@ export class RegionsOfFile implements FileRegions, RegionSource {
   /** Fails all regions, because the descriptor must be closed. */
   failAll(): void {
     for (const region of this.regions) {
-      region.fail(new DiskError('EBADF', `${this.path} was closed to rename its directory`))
+      region.fail(new DiskError('EBADF', `${this.file.path} was closed to rename its directory`))
     }
   }
 }

@@ -12,10 +12,13 @@ const SLOW_AGAIN_MS = 1000
 /** Copying this much blocks the event loop for less than 1 ms. */
 const MAX_SYNC_READ_BYTES = 2 * 1024 * 1024
 
+type ContextSwitches = Pick<NodeJS.ResourceUsage, 'voluntaryContextSwitches' | 'involuntaryContextSwitches'>
+
 /**
  * Estimates the content of the page cache from this process's recent reads and writes. Reading cached data
  * synchronously is cheaper than using the thread pool, but a wrong estimate blocks the event loop on the
- * disk. One slow read may only mean that the process was preempted; two within a second reset the estimate.
+ * disk. One slow read may only mean that the process was preempted; two within a second reset the estimate,
+ * unless the second is known to have been preempted.
  */
 export class PageCache {
   /** Chunk keys, least recently used first. */
@@ -23,8 +26,10 @@ export class PageCache {
   readonly #maxChunks: number
   #lastFile = 0
   #lastSlowMs = Number.NEGATIVE_INFINITY
+  /** The counts before the current read. They take a system call, so only a read after a slow one has them. */
+  #switchesBefore: ContextSwitches | undefined
 
-  constructor(maxBytes = os.totalmem() * SHARE_OF_MEMORY) {
+  constructor(maxBytes = os.totalmem() * SHARE_OF_MEMORY, private readonly contextSwitches: () => ContextSwitches = () => process.resourceUsage()) {
     this.#maxChunks = Math.floor(maxBytes / CHUNK_BYTES)
   }
 
@@ -67,10 +72,27 @@ export class PageCache {
     return true
   }
 
+  /** Prepares {@link note} for a synchronous read that starts now. */
+  beforeRead(nowMs: number): void {
+    const isSuspect = nowMs - this.#lastSlowMs < SLOW_AGAIN_MS
+    this.#switchesBefore = isSuspect ? this.contextSwitches() : undefined
+  }
+
   /** Records the duration of a synchronous read. */
   note(startMs: number, endMs: number): void {
-    if (endMs - startMs <= SLOW_READ_MS) return
+    if (endMs - startMs <= SLOW_READ_MS || this.#wasPreempted()) return
     if (startMs - this.#lastSlowMs < SLOW_AGAIN_MS) this.#chunks.clear()
     this.#lastSlowMs = endMs
+  }
+
+  /** Returns whether the process has lost its CPU during the read, and has not waited for anything. */
+  #wasPreempted(): boolean {
+    const before = this.#switchesBefore
+    if (before === undefined) return false
+    const after = this.contextSwitches()
+    return (
+      after.involuntaryContextSwitches > before.involuntaryContextSwitches &&
+      after.voluntaryContextSwitches === before.voluntaryContextSwitches
+    )
   }
 }

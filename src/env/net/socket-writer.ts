@@ -4,6 +4,7 @@ import { Queue } from '../../util/queue.js'
 import type { Chunk, DiskError, FileRegion } from '../disk/disk.js'
 import { monotonicMs, nextTick } from '../time/machine-time.js'
 import { Scheduler } from '../time/scheduler.js'
+import { descriptorOf } from './socket-descriptor.js'
 
 /**
  * Maximum size of one write to the stream. Node reports only complete writes, so slices make the progress of a large
@@ -14,6 +15,8 @@ const SLICE_BYTES = 2 * 1024 * 1024
 const TLS_SLICE_BYTES = 256 * 1024
 /** Size in which a region is copied. It fits into the CPU's cache, and smaller pieces need too many system calls. */
 const PIECE_BYTES = 256 * 1024
+/** After a short sendfile, this much goes through the stream, which waits for the socket or reports its error. */
+const WAITING_PIECE_BYTES = 4 * 1024
 /** Once this many bytes are queued, `onDrain` reports when they have all been written. */
 const DRAIN_THRESHOLD_BYTES = 16 * 1024
 
@@ -48,6 +51,8 @@ export class SocketWriter {
   #isWriting = false
   #needsDrain = false
   #isEnding = false
+  /** The number of regions in the queue. */
+  #regions = 0
   /** The piece of a region in the current slice. */
   #piece: { readonly region: FileRegion; readonly buffer: Buffer } | undefined
 
@@ -67,6 +72,7 @@ export class SocketWriter {
       const bytes = buffers[i]!
       this.#queue.push({ bytes, done: i === last ? done : undefined })
       this.queuedBytes += bytes.length
+      if (!Buffer.isBuffer(bytes)) this.#regions++
     }
     this.#needsDrain ||= this.queuedBytes >= DRAIN_THRESHOLD_BYTES
     if (this.#isWriting) return
@@ -80,14 +86,37 @@ export class SocketWriter {
   }
 
   readonly #writeSlice = (): void => {
-    const slice = this.#takeSlice()
-    if (this.#piece === undefined) this.#write(slice)
-    else if (regionSends.tryReserve()) this.#readAndWrite(slice)
-    else regionSends.defer(() => this.#readAndWrite(slice))
+    if (this.#regions === 0) this.#write(this.#takeSlice(PIECE_BYTES))
+    else if (regionSends.tryReserve()) this.#writeWithRegions()
+    else regionSends.defer(this.#writeWithRegions)
+  }
+
+  readonly #writeWithRegions = (): void => {
+    const { bytes } = this.#queue.first!
+    const sendable = this.#sendableBytes(bytes)
+    if (sendable === 0) {
+      this.#readAndWrite(this.#takeSlice(PIECE_BYTES))
+      return
+    }
+    // No write is in flight, so this cannot overtake the stream.
+    const sent = (bytes as FileRegion).sendTo(descriptorOf(this.stream)!, sendable)
+    this.queuedBytes -= sent
+    this.sentBytes += sent
+    if (sent === sendable) this.#writeSlice()
+    else this.#readAndWrite(this.#takeSlice(WAITING_PIECE_BYTES))
+  }
+
+  #sendableBytes(chunk: Chunk): number {
+    if (Buffer.isBuffer(chunk) || descriptorOf(this.stream) === undefined) return 0
+    return chunk.sendableBytes
   }
 
   #readAndWrite(slice: readonly Write[]): void {
-    const { region, buffer } = this.#piece!
+    if (this.#piece === undefined) {
+      this.#write(slice)
+      return
+    }
+    const { region, buffer } = this.#piece
     region.read(buffer, (error) => {
       if (error === null) {
         this.#write(slice)
@@ -110,12 +139,14 @@ export class SocketWriter {
     stream.uncork()
   }
 
-  #takeSlice(): Write[] {
+  /** Takes buffers, and at most one piece of a region. It ends before the bytes that need no copy. */
+  #takeSlice(pieceBytes: number): Write[] {
     const slice: Write[] = []
     let free = 'encrypted' in this.stream ? TLS_SLICE_BYTES : SLICE_BYTES
     for (let next = this.#queue.first; next && free > 0; next = this.#queue.first) {
       if (!Buffer.isBuffer(next.bytes)) {
-        if (this.#piece !== undefined || !this.#takePiece(next.bytes, slice)) break
+        if (slice.length > 0 && this.#sendableBytes(next.bytes) > 0) break
+        if (this.#piece !== undefined || !this.#takePiece(next.bytes, pieceBytes, slice)) break
         continue
       }
       if (next.bytes.length > free) {
@@ -130,17 +161,23 @@ export class SocketWriter {
   }
 
   /** Adds the next piece of the first write to the slice. Returns whether that was its last piece. */
-  #takePiece(region: FileRegion, slice: Write[]): boolean {
+  #takePiece(region: FileRegion, maxBytes: number, slice: Write[]): boolean {
     if (this.stream.destroyed) {
       this.queuedBytes -= region.remaining
-      slice.push({ bytes: Buffer.alloc(0), done: this.#queue.shift()!.done })
+      slice.push({ bytes: Buffer.alloc(0), done: this.#shiftRegion() })
       return true
     }
-    const buffer = pieces.allocate(Math.min(region.remaining, PIECE_BYTES))
+    const buffer = pieces.allocate(Math.min(region.remaining, maxBytes))
     const isLast = buffer.length === region.remaining
     this.#piece = { region, buffer }
-    slice.push({ bytes: buffer, done: isLast ? this.#queue.shift()!.done : undefined })
+    slice.push({ bytes: buffer, done: isLast ? this.#shiftRegion() : undefined })
     return isLast
+  }
+
+  /** Dequeues the first write, which is a region, and returns its callback. */
+  #shiftRegion(): Write['done'] {
+    this.#regions--
+    return this.#queue.shift()!.done
   }
 
   #written(slice: readonly Write[], isSent: boolean): void {

@@ -51,6 +51,23 @@ t.test('two slow reads within a second clear the estimate', async (t) => {
   t.notOk(cache.holds(file, MB, 1))
 })
 
+t.test('a preempted read keeps the estimate, unless it has also waited', async (t) => {
+  const switches = { voluntaryContextSwitches: 0, involuntaryContextSwitches: 0 }
+  const cache = new PageCache(4 * MB, () => ({ ...switches }))
+  const file = cache.addFile()
+  const preemptedRead = (startMs: number, waits: number): void => {
+    cache.beforeRead(startMs)
+    switches.involuntaryContextSwitches++
+    switches.voluntaryContextSwitches += waits
+    cache.note(startMs, startMs + 20)
+  }
+  cache.used(file, 0, MB)
+  for (const startMs of [0, 100, 200]) preemptedRead(startMs, 0)
+  t.ok(cache.holds(file, 0, 1))
+  preemptedRead(300, 1)
+  t.notOk(cache.holds(file, 0, 1))
+})
+
 t.test('only the first read of an unknown file runs in a thread', async (t) => {
   const path = `${temporaryDirectory(t)}/file`
   const [size, piece] = [2.5 * MB, MB / 4]

@@ -1,6 +1,8 @@
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
+import { mkdtempSync, readdirSync, rmSync, statfsSync } from 'node:fs'
 import net from 'node:net'
+import { tmpdir } from 'node:os'
 import t, { type Test } from 'tap'
 import type { Chunk, DiskError, FileRegion } from '../../../../src/env/disk/disk.js'
 import { NodeDisk } from '../../../../src/env/disk/node-disk.js'
@@ -25,6 +27,13 @@ const BATCH_BYTES = 50_000
 const STALLING_BATCHES = 400
 const HEADER = Buffer.from('header')
 const withRegions = skipOnWindows('no regions')
+const EXT4 = 0xef53
+const hasFfi = process.platform === 'linux' && Number.parseInt(process.versions.node, 10) >= 26
+const withSendfile = {
+  skip: !(hasFfi && statfsSync(tmpdir()).type === EXT4) && 'needs Node 26 and ext4',
+}
+const warnings: Error[] = []
+process.on('warning', (warning) => warnings.push(warning))
 
 async function appendBatches(log: Log, count: number): Promise<void> {
   const batch = () => buildBatch({ records: [{ value: randomBytes(BATCH_BYTES) }] })
@@ -129,3 +138,57 @@ t.test('a disconnect completes the writes, and is no failure', withRegions, asyn
   await until(() => completions === 2)
   t.same([failures, socket.queuedBytes], [[], 0])
 })
+
+/** Returns a region after the probe of its file system has enabled sendfile. */
+function openSendableRegion(log: Log, maxBytes: number): ReturnType<typeof openRegion> {
+  return until(async () => {
+    const opened = await openRegion(log, 0, maxBytes)
+    if (opened.region.sendableBytes > 0) return opened
+    opened.region.release()
+    return undefined
+  }, 'sendfile')
+}
+
+t.test('sendfile is used without a warning', withSendfile, async (t) => {
+  const { log, socket, receive } = await setUp(t, STALLING_BATCHES)
+  const { region, bytes } = await openSendableRegion(log, 100 * MEGABYTE)
+  const read = t.capture(region, 'read', region.read)
+  socket.writeRegions([region])
+  t.ok((await receive()).equals(bytes))
+  const copied = read().reduce((sum, { args }) => sum + args[0].length, 0)
+  t.ok(copied < bytes.length)
+  t.same(warnings, [])
+})
+
+t.test(
+  'a truncation does not change the bytes that the kernel has queued',
+  withSendfile,
+  async (t) => {
+    for (const offset of [0, 1, 2]) {
+      const { log, socket, receive } = await setUp(t, 3)
+      const { region, bytes } = await openSendableRegion(log, MEGABYTE)
+      await new Promise<void>((resolve) => socket.writeRegions([region], resolve))
+      await completed((done) => log.truncateTo(offset, done))
+      await appendBatches(log, 3)
+      t.ok((await receive()).equals(bytes), `at offset ${offset}`)
+    }
+  },
+)
+
+t.test(
+  'tmpfs, whose queued bytes a truncation would change, gets no sendfile',
+  withSendfile,
+  async (t) => {
+    const directory = mkdtempSync('/dev/shm/samsa-')
+    const file = new NodeDisk().open(`${directory}/a`, { create: true })
+    t.teardown(() => rmSync(directory, { recursive: true }))
+    await completed((done) => file.write([randomBytes(MEGABYTE)], 0, done))
+    // This waits for the probe.
+    await completed((done) => file.regions!.prepareTruncation(MEGABYTE, done))
+    const region = file.regions!.open(0, MEGABYTE)!
+    t.equal(region.sendableBytes, 0)
+    t.same(readdirSync(directory), ['a'])
+    region.release()
+    file.close()
+  },
+)
