@@ -9,8 +9,8 @@ import { SocketServer } from '../../src/network/socket-server.js'
 import { ANY_RATE } from './network/any-rate.js'
 
 const START_MS = 1_700_000_000_000
-/** Small enough that most Produce requests need several reads. */
-const LENT_BYTES = 96
+/** Sizes of a read, so that a Produce request arrives sometimes in pieces, and sometimes whole. */
+const LENT_BYTES = [96, 128 * 1024]
 export const LISTENER = 'CONTROLLER'
 
 /** Lets pending promise callbacks run. */
@@ -23,10 +23,7 @@ export class VirtualWorld {
   readonly random: Random = seededRandom(1)
   /** Called after each event, once its immediate effects have run. */
   onEvent = (): void => {}
-
-  constructor() {
-    this.network.lentBytes = LENT_BYTES
-  }
+  readonly #readSizes: Random = seededRandom(2)
 
   get passedMs(): number {
     return this.clock.now() - START_MS
@@ -81,6 +78,7 @@ export class VirtualWorld {
   }
 
   async #runNext(): Promise<void> {
+    this.network.lentBytes = LENT_BYTES[this.#readSizes.int(LENT_BYTES.length)]
     this.clock.runNext()
     await runPendingCallbacks()
     this.onEvent()
