@@ -36,6 +36,7 @@ t.test(
     await open('Topics')
     await open('orders')
     await page.getByRole('row', { name: /beetle/ }).waitFor()
+    await page.getByText('Written by unknown').waitFor()
     await open('Cluster')
     await page.getByRole('row', { name: new RegExp(`${host}:${port}`) }).waitFor()
 
