@@ -14,9 +14,12 @@ jobs:
   checks:
     name: All clients and Apache Kafka
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 150
     steps:
       - uses: actions/checkout@v5
+        with:
+          # The part last-release builds an earlier commit.
+          fetch-depth: 0
       - uses: actions/setup-node@v5
         with:
           node-version: 20

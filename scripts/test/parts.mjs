@@ -197,6 +197,14 @@ const ci = [
 
 /** `.ci/run --full` adds these. */
 const full = [
+  // This reads the last release from the git history.
+  {
+    name: 'last-release',
+    weight: 2,
+    files: ['packaging/upgrade/release-tests'],
+    tools: ['jdk', 'mvn', 'python', 'go', 'zsh', 'fish'],
+    timeoutSeconds: 3600,
+  },
   { name: 'project-edges', files: projectEdges, timeoutSeconds: 900 },
   { name: 'tutorials', files: ['docs/tutorials'], tools: ['network namespaces'] },
   { name: 'advice', files: ['e2e/advice'], timeoutSeconds: 900 },

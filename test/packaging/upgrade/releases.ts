@@ -14,6 +14,7 @@ export const RELEASES = [
   'f21dfa92',
   '7f9eb37b',
   'db2e462a',
+  '40efbe9c',
 ] as const
 export type Release = (typeof RELEASES)[number]
 

@@ -1,0 +1,38 @@
+/** Tests of the last release that fail with the current build for a known reason. */
+export interface ExpectedDifference {
+  /** The beginnings of the failures' titles: `FILE > TEST > ASSERTION`. */
+  readonly failures: readonly string[]
+  readonly reason: string
+  /** Text of its entry in upgrading.md, or `false` if it cannot affect a script. */
+  readonly upgradeNote: string | false
+}
+
+/** Empty this list when you add a release. */
+export const EXPECTED_DIFFERENCES: readonly ExpectedDifference[] = [
+  {
+    failures: [
+      'test/integration/cli/commands/familiar-commands.test.ts > ambiguous arguments are reported > should match',
+    ],
+    reason: 'A suggested command quotes only the arguments that need it.',
+    upgradeNote: false,
+  },
+  {
+    failures: [
+      'test/integration/cli/commands/records.test.ts > --last and relative times select the newest records > expected to reject',
+    ],
+    reason: 'The usage error for February 30 says that the date does not exist.',
+    upgradeNote: false,
+  },
+  {
+    failures: ['test/e2e/cli/everyday.test.ts > bash completes commands and topics'],
+    reason: 'The completion function reads COMP_LINE, which bash sets and this test does not.',
+    upgradeNote: 'If you have saved a completion script',
+  },
+  {
+    failures: [
+      'test/e2e/cli/local-broker.test.ts > Ctrl-C commits and leaves the group > should be equal',
+    ],
+    reason: 'An interrupted command ends by the signal, so that a calling script also stops.',
+    upgradeNote: 'An interrupted command [ends by the signal]',
+  },
+]
