@@ -270,9 +270,12 @@ export class FetchReader {
   #readLog(log: Log, offset: number, maxBytes: number, endOffset: number): Slice | Promise<Slice> {
     const { acceptsRegions, isolation, isHardLimit } = this.limits
     const isCommitted = isolation === 'lastStable'
-    const region = acceptsRegions && log.readRegion(offset, maxBytes, endOffset, isCommitted)
+    const precedingBytes = this.#data.bytes
+    const region =
+      acceptsRegions &&
+      log.readRegion({ offset, maxBytes, upToOffset: endOffset, isCommitted, precedingBytes })
     if (region) return region
-    const minOneBatch = this.#data.bytes === 0 && isHardLimit !== true
+    const minOneBatch = precedingBytes === 0 && isHardLimit !== true
     return isCommitted
       ? log.readCommitted(offset, maxBytes, endOffset, minOneBatch)
       : log.read(offset, maxBytes, endOffset, minOneBatch)

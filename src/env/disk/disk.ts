@@ -56,8 +56,12 @@ export type Chunk = Buffer | FileRegion
 
 /** Opens ranges of a file that stay on the disk until they are sent. Positions and lengths are in bytes. */
 export interface FileRegions {
-  /** The length below which a buffer costs less. */
-  readonly minBytes: number
+  /**
+   * Returns whether a region of this length costs less than a buffer.
+   *
+   * @param precedingBytes the size of the records before it in the same response
+   */
+  isWorthwhile(length: number, precedingBytes: number): boolean
   /** Returns whether the range is probably in the page cache. Only such a range is worth a region. */
   isCached(position: number, length: number): boolean
   /**

@@ -27,7 +27,7 @@ import { IS_WINDOWS, systemRetryHost } from './sharing-retry.js'
 
 /** An open file prevents renames on Windows. Other runtimes have not been measured. */
 const HAS_REGIONS = !IS_WINDOWS && RUNTIME === 'Node'
-const REGION_LIMITS = { minBytes: 128 * 1024, holdMs: 5000 }
+const REGION_LIMITS = { minBytes: 128 * 1024, maxBufferedBytes: 2 * 1024 * 1024, holdMs: 5000 }
 
 function isAbsent(error: unknown): boolean {
   const code = (error as NodeJS.ErrnoException).code
@@ -63,7 +63,7 @@ export class NodeDisk implements Disk {
    */
   constructor(
     maxOpenFiles?: number,
-    regionLimits: Pick<RegionOptions, 'minBytes' | 'holdMs'> = REGION_LIMITS,
+    regionLimits: Omit<RegionOptions, 'canHold' | 'after'> = REGION_LIMITS,
   ) {
     this.#openFiles = new OpenFiles(maxOpenFiles)
     this.#openRegions = HAS_REGIONS

@@ -115,9 +115,13 @@ export class NodeFile implements DiskFile, Evictable, RegionFile {
     return this.pageCache.contains(this.#number, position, length)
   }
 
+  hasSendfile(): boolean {
+    return this.sendfile.libcFor(this) !== undefined
+  }
+
   sendableBytes(position: number, end: number): number {
     const length = Math.min(sendfileEnd(end) - position, MAX_SENDFILE_BYTES)
-    if (length <= 0 || this.sendfile.libcFor(this) === undefined) return 0
+    if (length <= 0 || !this.hasSendfile()) return 0
     return this.isCached(position, length) ? length : 0
   }
 

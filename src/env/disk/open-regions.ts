@@ -4,6 +4,8 @@ import { OpenRegion, type ReadableFile, type RegionSource } from './open-region.
 export interface RegionOptions {
   /** The size below which a buffer costs less than a region. */
   readonly minBytes: number
+  /** The size of a response up to which buffers cost less than copying regions in pieces (default: 0). */
+  readonly maxBufferedBytes?: number
   /** Time in ms after which an unsent region is loaded into memory. It can take up to twice as long. */
   readonly holdMs: number
   /** Returns whether regions may keep this number of files open. */
@@ -15,6 +17,8 @@ export interface RegionOptions {
 export interface RegionFile extends ReadableFile {
   /** The same for all open instances of one file, whatever their paths. */
   readonly identity: unknown
+  /** Returns whether its regions are sent without a copy. */
+  hasSendfile?(): boolean
   /** Returns whether the range is probably in the page cache. */
   isCached(position: number, length: number): boolean
   /** Ensures that the descriptor is open. @throws DiskError */
@@ -85,12 +89,14 @@ export class RegionsOfFile implements FileRegions, RegionSource {
     private readonly all: OpenRegions,
   ) {}
 
-  get minBytes(): number {
-    return this.all.options.minBytes
-  }
-
   get isInUse(): boolean {
     return this.regions.size > 0
+  }
+
+  isWorthwhile(length: number, precedingBytes: number): boolean {
+    const { minBytes, maxBufferedBytes = 0 } = this.all.options
+    if (length < minBytes) return false
+    return precedingBytes + length > maxBufferedBytes || this.file.hasSendfile?.() === true
   }
 
   isCached(position: number, length: number): boolean {

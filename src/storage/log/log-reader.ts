@@ -5,7 +5,13 @@ import type { RecordRegion } from '../../protocol/records/record-region.js'
 import { readRegion } from '../segment/region-reader.js'
 import type { LogSegment } from '../segment/segment.js'
 import { readSegment } from '../segment/segment-reader.js'
-import type { CommittedSlice, LogSlice, RegionSlice, TimestampAndOffset } from './log.js'
+import type {
+  CommittedSlice,
+  LogSlice,
+  RegionRequest,
+  RegionSlice,
+  TimestampAndOffset,
+} from './log.js'
 import type { LogAvailability } from './log-availability.js'
 import { storageError } from './log-availability.js'
 import type { LogContext } from './log-context.js'
@@ -71,9 +77,9 @@ export class LogReader {
     return availability.attempt(() => this.#readFrom(index, read))
   }
 
-  readRegion(read: Omit<LogRead, 'minOneBatch'>): RegionSlice | undefined {
+  readRegion(read: RegionRequest): RegionSlice | undefined {
     const { availability, offsets } = this.log
-    const { offset, maxBytes, isCommitted } = read
+    const { offset, maxBytes, isCommitted, precedingBytes } = read
     const upToOffset = Math.min(read.upToOffset, isCommitted ? offsets.lastStable : offsets.end)
     if (offset < offsets.start || offset >= upToOffset) return undefined
     availability.requireOnline()
@@ -82,15 +88,12 @@ export class LogReader {
     if (segment === undefined || segment.isDeleted) return undefined
     return availability.attempt(() => {
       const endPosition = () => this.#endPosition(index, upToOffset)
-      const records = readRegion({ segment, offset, maxBytes, endPosition })
+      const records = readRegion({ segment, offset, maxBytes, precedingBytes, endPosition })
       return records && this.#completeRegion(records, read)
     })
   }
 
-  #completeRegion(
-    records: RecordRegion,
-    { offset, isCommitted }: Pick<LogRead, 'offset' | 'isCommitted'>,
-  ): RegionSlice {
+  #completeRegion(records: RecordRegion, { offset, isCommitted }: RegionRequest): RegionSlice {
     const { end } = this.log.offsets
     const abortedTransactions = isCommitted
       ? abortedTxnsOfSlice(this.#segments, offset, records.length, end)

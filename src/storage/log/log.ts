@@ -91,6 +91,17 @@ export interface CommittedSlice extends LogSlice {
   readonly abortedTransactions: AbortedTxn[]
 }
 
+/** A read that may return a region. `Log.read` describes the limits. */
+export interface RegionRequest {
+  readonly offset: number
+  readonly maxBytes: number
+  readonly upToOffset: number
+  /** Whether the read stops at the last stable offset. */
+  readonly isCommitted: boolean
+  /** The size of the records before these in the same response. */
+  readonly precedingBytes: number
+}
+
 /** Like a {@link LogSlice}, but the batches are still in their file. */
 export interface RegionSlice extends Omit<LogSlice, 'records'> {
   readonly records: RecordRegion
@@ -230,12 +241,7 @@ export interface Log {
    * @returns undefined if the caller must use those methods, which also report an invalid offset
    * @throws KafkaError KAFKA_STORAGE_ERROR
    */
-  readRegion(
-    offset: number,
-    maxBytes: number,
-    upToOffset: number,
-    isCommitted: boolean,
-  ): RegionSlice | undefined
+  readRegion(request: RegionRequest): RegionSlice | undefined
 
   /**
    * Returns the size of the batches from the one that contains `offset` up to, but excluding, the one that

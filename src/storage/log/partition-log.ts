@@ -15,6 +15,7 @@ import type {
   LogCallback,
   LogSlice,
   ProducerSummary,
+  RegionRequest,
   RegionSlice,
   SegmentStart,
   TimestampAndOffset,
@@ -183,14 +184,9 @@ export class PartitionLog implements Log, AvailabilityOwner {
     return this.#reader.read(read) as CommittedSlice | Promise<CommittedSlice>
   }
 
-  readRegion(
-    offset: number,
-    maxBytes: number,
-    upToOffset: number,
-    isCommitted: boolean,
-  ): RegionSlice | undefined {
+  readRegion(request: RegionRequest): RegionSlice | undefined {
     this.#writer.queue.noteRead()
-    return this.#reader.readRegion({ offset, maxBytes, upToOffset, isCommitted })
+    return this.#reader.readRegion(request)
   }
 
   bytesBetween(offset: number, upToOffset: number): number {

@@ -13,6 +13,8 @@ export interface RegionRead {
   readonly segment: LogSegment
   readonly offset: number
   readonly maxBytes: number
+  /** As in `RegionRequest`. */
+  readonly precedingBytes: number
   /** Returns the exclusive end position in the file. It may have to read the file, so a small read skips it. */
   readonly endPosition: () => number
 }
@@ -24,12 +26,12 @@ export interface RegionRead {
  * @throws DiskError
  */
 export function readRegion(read: RegionRead): RecordRegion | undefined {
-  const { segment, offset, maxBytes } = read
+  const { segment, offset, maxBytes, precedingBytes } = read
   const { file, offsetIndex, plainBatches } = segment
   const { regions } = file
   const indexed = offsetIndex.lookup(offset).position
   const estimate = Math.min(maxBytes, segment.visibleSize - indexed)
-  if (regions === undefined || estimate < regions.minBytes) return undefined
+  if (!regions?.isWorthwhile(estimate, precedingBytes)) return undefined
   if (!plainBatches.covers(indexed + estimate, indexed + estimate)) return undefined
   if (!regions.isCached(indexed, estimate)) return undefined
 
@@ -44,7 +46,7 @@ export function readRegion(read: RegionRead): RecordRegion | undefined {
   })
   const length = Math.min(maxBytes, endPosition - start)
   const end = start + length
-  if (firstOffset === undefined || length < regions.minBytes) return undefined
+  if (firstOffset === undefined || !regions.isWorthwhile(length, precedingBytes)) return undefined
   if (!plainBatches.covers(start, end) || !regions.isCached(start, length)) return undefined
 
   const lastIndexed = Math.max(start, offsetIndex.positionUpTo(end - 1))

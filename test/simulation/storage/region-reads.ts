@@ -41,7 +41,8 @@ export async function readRegionSlowly(world: World, log: PartitionLog): Promise
   const upTo = isCommitted ? log.lastStableOffset : log.logEndOffset
   const from = Math.max(log.logStartOffset, upTo - 1 - variation.int(12))
   const maxBytes = variation.pick([100 + variation.int(300), 10_000])
-  const slice = log.offline ? undefined : log.readRegion(from, maxBytes, upTo, isCommitted)
+  const request = { offset: from, maxBytes, upToOffset: upTo, isCommitted, precedingBytes: 0 }
+  const slice = log.offline ? undefined : log.readRegion(request)
   if (slice === undefined) return
   const expected = expectedBytes(log, from, maxBytes, upTo)
   const { region } = slice.records

@@ -1,7 +1,8 @@
 import fs from 'node:fs'
 import t, { type Test } from 'tap'
-import type { DiskFile, FileRegion } from '../../../../src/env/disk/disk.js'
+import { DiskError, type DiskFile, type FileRegion } from '../../../../src/env/disk/disk.js'
 import { NodeDisk } from '../../../../src/env/disk/node-disk.js'
+import { OpenRegion, type ReadableFile } from '../../../../src/env/disk/open-region.js'
 import { completed } from '../../../../src/util/completed.js'
 import { isWindows, skipOnWindows, skipUnlessLinux } from '../../../support/platform.js'
 import { temporaryDirectory } from '../../../support/teardown.js'
@@ -71,6 +72,26 @@ t.test('a truncation through any instance fails the regions beyond it', withRegi
   t.same(await read(before), CONTENT.subarray(0, 500))
   await t.rejects(read(beyond), { code: 'ESTALE' })
 })
+
+t.test(
+  'a truncation fails a read in flight, also of a region that is in memory by now',
+  async (t) => {
+    const completions: (() => void)[] = []
+    const file: ReadableFile = {
+      path: 'a',
+      read: (_buffer, _offset, length, _position, _isCached, done) =>
+        completions.push(() => done(null, length)),
+    }
+    const region = new OpenRegion({ file, remove: () => {}, readFailed: () => {} }, 0, 1000)
+    const reading = read(region, 100)
+    region.load(() => {})
+    completions[1]!()
+    t.ok(region.isOpen, 'it is still notified of a truncation')
+    region.fail(new DiskError('ESTALE', 'a was truncated'))
+    completions[0]!()
+    await t.rejects(reading, { code: 'ESTALE' })
+  },
+)
 
 t.test('a file that has failed a region gets no further one', withRegions, async (t) => {
   const file = await setUp(t).create('a')

@@ -9,6 +9,7 @@ import { NodeDisk } from '../../../../src/env/disk/node-disk.js'
 import { NodeSocket } from '../../../../src/env/net/node-socket.js'
 import { buildBatch } from '../../../../src/protocol/records/index.js'
 import type { Log } from '../../../../src/storage/log/log.js'
+import type { PartitionLog } from '../../../../src/storage/log/partition-log.js'
 import { completed } from '../../../../src/util/completed.js'
 import { skipOnWindows } from '../../../support/platform.js'
 import {
@@ -84,7 +85,13 @@ function openRegion(
   return until(async () => {
     ;(await log.read(0, 100 * MEGABYTE, log.logEndOffset, true)).release()
     const { records } = await log.read(offset, maxBytes, log.logEndOffset, true)
-    const slice = log.readRegion(offset, maxBytes, log.logEndOffset, false)
+    const slice = log.readRegion({
+      offset,
+      maxBytes,
+      upToOffset: log.logEndOffset,
+      isCommitted: false,
+      precedingBytes: 10 * MEGABYTE,
+    })
     return slice && { region: slice.records.region, bytes: records }
   })
 }
@@ -157,6 +164,7 @@ t.test('sendfile is used without a warning', withSendfile, async (t) => {
   t.ok((await receive()).equals(bytes))
   const copied = read().reduce((sum, { args }) => sum + args[0].length, 0)
   t.ok(copied < bytes.length)
+  t.ok((log as PartitionLog).files.segments.active!.file.regions!.isWorthwhile(MEGABYTE, 0))
   t.same(warnings, [])
 })
 
@@ -187,6 +195,7 @@ t.test(
     await completed((done) => file.regions!.prepareTruncation(MEGABYTE, done))
     const region = file.regions!.open(0, MEGABYTE)!
     t.equal(region.sendableBytes, 0)
+    t.notOk(file.regions!.isWorthwhile(MEGABYTE, 0))
     t.same(readdirSync(directory), ['a'])
     region.release()
     file.close()
