@@ -74,7 +74,7 @@ export interface FileRegions {
   /**
    * Keeps a truncation from changing the bytes of regions, including those that were already sent. It must complete
    * before the file is truncated to `length`. No write may be in flight, and no region may be opened beyond
-   * `length` in the meantime.
+   * `length` in the meantime. After an error, bytes that were already sent are not protected.
    */
   prepareTruncation(length: number, done: DiskCallback): void
 }

@@ -140,7 +140,7 @@ export class NodeFile implements DiskFile, Evictable, RegionFile {
     const fd = this.#descriptor()
     this.#reads++
     try {
-      if (await this.sendfile.isSafe(this)) await this.sendfile.detach(fd, length)
+      await this.sendfile.protect(this, fd, length)
     } finally {
       this.#reads--
       this.#closeIfIdle()

@@ -36,16 +36,19 @@ export class Sendfile {
   #libc: Libc | undefined | 'unloaded' = 'unloaded'
   /** The result of the probe, by device. */
   readonly #isSafe = new Map<number, boolean | Promise<boolean>>()
+  /** The devices on which {@link protect} has failed. It still runs, for the bytes that were sent before. */
+  readonly #disabled = new Set<number>()
 
   constructor(private readonly openFiles: OpenFiles) {}
 
   /** Returns libc if sendfile is known to be safe for the file. The first call starts the probe. */
   libcFor(file: SentFile): Libc | undefined {
-    return this.isSafe(file) === true ? (this.#libc as Libc) : undefined
+    if (this.#disabled.has(file.device)) return undefined
+    return this.#isSafeFor(file) === true ? (this.#libc as Libc) : undefined
   }
 
   /** Returns whether a truncation can keep the sent bytes of the file intact, so that sendfile may be used. */
-  isSafe({ path, device }: SentFile): boolean | Promise<boolean> {
+  #isSafeFor({ path, device }: SentFile): boolean | Promise<boolean> {
     if (this.#libc === 'unloaded') this.#libc = loadLibc()
     if (this.#libc === undefined) return false
     const known = this.#isSafe.get(device)
@@ -68,8 +71,22 @@ export class Sendfile {
     return probed
   }
 
-  /** Removes the folio that contains `position` from the page cache. The file must be {@link isSafe}, and have no write in flight. */
-  async detach(fd: number, position: number): Promise<void> {
+  /**
+   * Keeps a truncation to `length` from changing sent bytes. No write to the file may be in flight. A failure disables
+   * sendfile for its file system.
+   */
+  async protect(file: SentFile, fd: number, length: number): Promise<void> {
+    if (!(await this.#isSafeFor(file))) return
+    try {
+      await this.#detach(fd, length)
+    } catch (error) {
+      this.#disabled.add(file.device)
+      throw error
+    }
+  }
+
+  /** Removes the folio that contains `position` from the page cache. */
+  async #detach(fd: number, position: number): Promise<void> {
     const block = (this.#libc as Libc).alignedBuffer(BLOCK_BYTES)
     const start = blockStart(position)
     const { bytesRead } = await promisify(fs.read)(fd, block, 0, BLOCK_BYTES, start)
@@ -95,7 +112,7 @@ export class Sendfile {
     try {
       await promisify(fs.write)(fd, sent, 0, sent.length, 0)
       if (libc.sendfile(sockets[0], fd, 0, sent.length) !== sent.length) return false
-      await this.detach(fd, 1)
+      await this.#detach(fd, 1)
       await promisify(fs.ftruncate)(fd, 1)
       fs.readSync(sockets[1], received)
       return received.equals(sent)

@@ -1,3 +1,4 @@
+import type { DiskError, FileRegions } from '../../env/disk/disk.js'
 import { runInSlices, yieldToEventLoop } from '../../env/time/scheduler.js'
 import { completed } from '../../util/completed.js'
 import { ProducerState } from '../producer/producer-state.js'
@@ -122,11 +123,24 @@ export class LogTruncation {
     snapshots.removeAfter(offset)
     await flushDirectory()
     const { file, size } = segments.active!
-    const { regions } = file
-    if (regions) await this.#await(completed((done) => regions.prepareTruncation(size, done)))
+    if (file.regions) await this.#await(this.#prepareTruncation(file.regions, size))
     segments.active!.truncateFile()
     await this.#await(completed((done) => segments.active!.sync(done)))
     await this.#await(completed((done) => epochs.flush(done)))
+  }
+
+  /** Only an I/O error takes the log offline. A full or read-only file, for example, can still be truncated. */
+  async #prepareTruncation(regions: FileRegions, size: number): Promise<void> {
+    try {
+      await completed((done) => regions.prepareTruncation(size, done))
+    } catch (error) {
+      const { code, message: reason } = error as DiskError
+      if (code === 'EIO') throw error
+      this.context.logger.warn(
+        { directory: this.log.directory, reason },
+        'Disabled sendfile after a direct write failed; the truncation may change records that a client on this machine has not read yet',
+      )
+    }
   }
 
   /** Waits for `work`, and stops if the log was deleted: its paths may belong to a recreated topic. */

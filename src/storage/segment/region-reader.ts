@@ -86,10 +86,12 @@ function cachedReader(file: DiskFile): HeaderSource {
     windowBytes: WINDOW_BYTES,
     readSync(buffer, offset, length, position) {
       let count = 0
-      // After an error, the scan ends early, and the caller reads into a buffer, which reports it.
-      file.read(buffer, offset, length, position, true, (_, bytesRead) => {
+      let failure: Error | null = null
+      file.read(buffer, offset, length, position, true, (error, bytesRead) => {
+        failure = error
         count = bytesRead
       })
+      if (failure !== null) throw failure
       return count
     },
   }

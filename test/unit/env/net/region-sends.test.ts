@@ -1,12 +1,15 @@
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
-import { mkdtempSync, readdirSync, rmSync, statfsSync } from 'node:fs'
+import fs, { mkdtempSync, readdirSync, rmSync, statfsSync } from 'node:fs'
 import net from 'node:net'
 import { tmpdir } from 'node:os'
 import t, { type Test } from 'tap'
-import type { Chunk, DiskError, FileRegion } from '../../../../src/env/disk/disk.js'
+import { type Chunk, DiskError, type FileRegion } from '../../../../src/env/disk/disk.js'
 import { NodeDisk } from '../../../../src/env/disk/node-disk.js'
+import { silentLogger } from '../../../../src/env/logger.js'
 import { NodeSocket } from '../../../../src/env/net/node-socket.js'
+import { type DiskFault, FaultyDisk } from '../../../../src/harness/faults/faulty-disk.js'
+import { ErrorCode } from '../../../../src/protocol/errors.js'
 import { buildBatch } from '../../../../src/protocol/records/index.js'
 import type { Log } from '../../../../src/storage/log/log.js'
 import type { PartitionLog } from '../../../../src/storage/log/partition-log.js'
@@ -44,7 +47,10 @@ async function appendBatches(log: Log, count: number): Promise<void> {
 /** Returns a log on the real disk, and a connection whose client does not read yet. */
 async function setUp(t: Test, batches: number) {
   const directories = [temporaryDirectory(t)]
-  const manager = await startManager(managerOptions({ disk: new NodeDisk(), directories }))
+  const disk = new FaultyDisk(new NodeDisk())
+  const logged: string[] = []
+  const logger = { ...silentLogger, warn: (_: object, message: string) => logged.push(message) }
+  const manager = await startManager(managerOptions({ disk, directories, logger }))
   const log = manager.getOrCreateLog(
     { topic: 'a', partition: 0 },
     { topicId: TOPIC_ID, config: logConfig() },
@@ -73,7 +79,7 @@ async function setUp(t: Test, batches: number) {
     socket.end()
     return Buffer.concat(await client.toArray())
   }
-  return { log, client, socket, failures, receive }
+  return { disk, logged, log, client, socket, failures, receive }
 }
 
 /** Returns a region and its bytes. Reading them restores the estimate of the page cache, which a busy machine resets. */
@@ -146,6 +152,32 @@ t.test('a disconnect completes the writes, and is no failure', withRegions, asyn
   t.same([failures, socket.queuedBytes], [[], 0])
 })
 
+t.test('an injected read fault fires for a region', withRegions, async (t) => {
+  const { disk, log } = await setUp(t, 5)
+  await until(async () => {
+    ;(await openRegion(log, 0, MEGABYTE)).region.release()
+    const fault: DiskFault = (operation) =>
+      operation === 'read' ? new DiskError('EIO', 'injected') : undefined
+    const remove = disk.add(fault)
+    const request = {
+      offset: 0,
+      maxBytes: MEGABYTE,
+      upToOffset: 5,
+      isCommitted: false,
+      precedingBytes: 10 * MEGABYTE,
+    }
+    try {
+      t.equal(log.readRegion(request), undefined, 'the estimate of the page cache has been reset')
+      return false
+    } catch (error) {
+      return t.match(error, { code: ErrorCode.KAFKA_STORAGE_ERROR, message: /injected/ })
+    } finally {
+      remove()
+    }
+  })
+  t.ok(log.offline)
+})
+
 /** Returns a region after the probe of its file system has enabled sendfile. */
 function openSendableRegion(log: Log, maxBytes: number): ReturnType<typeof openRegion> {
   return until(async () => {
@@ -199,5 +231,21 @@ t.test(
     t.same(readdirSync(directory), ['a'])
     region.release()
     file.close()
+  },
+)
+
+t.test(
+  'a failed direct write disables sendfile, and the log is still truncated',
+  withSendfile,
+  async (t) => {
+    const { log, logged } = await setUp(t, 5)
+    const { region } = await openSendableRegion(log, 140_000)
+    t.capture(fs.promises, 'open', () =>
+      Promise.reject(Object.assign(new Error('full'), { code: 'ENOSPC' })),
+    )
+    await completed((done) => log.truncateTo(4, done))
+    t.same([log.offline, log.logEndOffset, region.sendableBytes], [false, 4, 0])
+    t.match(logged.join(), /^Disabled sendfile/)
+    region.release()
   },
 )
