@@ -42,6 +42,8 @@ const STEP_MS = 300
 const STEP_ROWS = 200
 /** Maximum number of matches in a page. The other topics are searched before the next page. */
 const PAGE_ROWS = 100
+/** A page collects matches in each of its partitions, and the next one reads the surplus again. */
+const PAGE_PARTITIONS = 8
 
 /**
  * Reads one page at each of the first cursors, at least at one.
@@ -79,10 +81,14 @@ async function searchPage(
   let resolved: ResolvedCursor | undefined
   try {
     resolved = await resolveCursor(context, cursor)
+    if (resolved.partitions.length > PAGE_PARTITIONS) {
+      return { ...empty, next: splitCursor(resolved, PAGE_PARTITIONS) }
+    }
     return await readPage(context, resolved, filter)
   } catch (error) {
     if (error instanceof KafkaError && resolved !== undefined && resolved.partitions.length > 1) {
-      return { ...empty, next: splitByPartition(resolved) }
+      // The partitions without the error are still searched.
+      return { ...empty, next: splitCursor(resolved, 1) }
     }
     const isAboutTopic =
       error instanceof KafkaError || error instanceof TopicGoneError || error instanceof HttpError
@@ -101,13 +107,13 @@ async function resolveCursor(context: ReadContext, cursor: SearchCursor): Promis
   return { ...cursor, topicId: metadata.topicId, partitions }
 }
 
-/** Separates the partitions after an error, so that those without the error are still searched. */
-function splitByPartition({ partitions, offsets, ...cursor }: ResolvedCursor): SearchCursor[] {
-  return partitions.map((partition) => ({
-    ...cursor,
-    partitions: [partition],
-    ...(offsets && { offsets: { [partition]: offsets[partition]! } }),
-  }))
+/** Divides a cursor into cursors of at most `size` partitions. */
+function splitCursor(cursor: ResolvedCursor, size: number): SearchCursor[] {
+  const cursors: SearchCursor[] = []
+  for (let start = 0; start < cursor.partitions.length; start += size) {
+    cursors.push({ ...cursor, partitions: cursor.partitions.slice(start, start + size) })
+  }
+  return cursors
 }
 
 /** @throws KafkaError, HttpError */

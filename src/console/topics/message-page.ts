@@ -16,7 +16,7 @@ import {
   type UntestedRecord,
   type UntestedRecords,
 } from '../../record-io/display/untested-records.js'
-import { MAX_CONCURRENT_READS, type PartitionReader, type ReadPart } from './partition-reader.js'
+import type { PartitionReader, ReadPart } from './partition-reader.js'
 import { type Limits, type Offsets, offsetsOf, type Position, readable } from './positions.js'
 
 export interface PageQuery extends Limits {
@@ -80,6 +80,8 @@ export const PAGE_BUDGET: Budget = { bytes: 64 * 1024 * 1024, ms: 700 }
 export const MAX_PREVIEW_BYTES = 400
 /** Minimum records read per partition, because any partition may supply most of the page. */
 const MIN_PER_PARTITION = 20
+/** Maximum number of partitions read concurrently. */
+const MAX_CONCURRENT_READS = 8
 /** Maximum offsets and bytes per step when reading backwards. */
 const MAX_STEP = 50_000
 const MAX_STEP_BYTES = 4 * 1024 * 1024

@@ -24,10 +24,6 @@ import { contentBytes, recordsOf } from '../../protocol/records/record.js'
 import { TooLargeError } from '../../protocol/records/record-error.js'
 import type { StoredRecord, TransactionState } from '../../record-io/display/message-row.js'
 
-/** Maximum number of partitions that a page reads concurrently. */
-export const MAX_CONCURRENT_READS = 8
-/** Concurrent readers run in the same event-loop iteration, so they share one slice. */
-const READER_SLICE_MS = SLICE_MS / MAX_CONCURRENT_READS
 /** Limits the data decoded per event-loop iteration. */
 const MAX_FETCH_BYTES = 1024 * 1024
 /** Maximum bytes after the last stable offset that are scanned for transaction markers. */
@@ -60,16 +56,27 @@ const skipOldFormat: OnDamage = (damage) => {
   throw damageError(damage)
 }
 
+/** Resumes concurrent readers in turn, one per event-loop iteration, so that their slices do not add up. */
+export class ReaderQueue {
+  #last: Promise<void> = Promise.resolve()
+
+  wait(): Promise<void> {
+    this.#last = this.#last.then(() => yieldToEventLoop())
+    return this.#last
+  }
+}
+
 /** Reads a partition as stored, including control records and uncommitted or aborted records. */
 export class PartitionReader {
   #markers: Promise<readonly Marker[]> | undefined
-  #sliceEndMs = monotonicMs() + READER_SLICE_MS
+  #sliceEndMs = monotonicMs() + SLICE_MS
 
   constructor(
     private readonly brokers: Brokers,
     private readonly topic: string,
     readonly partition: number,
     readonly bounds: PartitionBounds,
+    private readonly queue: ReaderQueue,
     /** Selects the visited records by their timestamps. */
     readonly times: TimeRange = {},
   ) {}
@@ -111,8 +118,8 @@ export class PartitionReader {
   }
 
   async #endSlice(): Promise<void> {
-    await yieldToEventLoop()
-    this.#sliceEndMs = monotonicMs() + READER_SLICE_MS
+    await this.queue.wait()
+    this.#sliceEndMs = monotonicMs() + SLICE_MS
   }
 
   /** Like `shownRecords`, with a lower limit. */

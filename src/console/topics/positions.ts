@@ -3,7 +3,7 @@ import type { Brokers } from '../../client/brokers.js'
 import { type TimeRange, testedRange } from '../../client/consumer/time-range.js'
 import { partitionOffsets } from '../../observe/inspect/offsets.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import { PartitionReader } from './partition-reader.js'
+import { PartitionReader, ReaderQueue } from './partition-reader.js'
 
 /** One offset per partition. Each separates the earlier records from those at or after it. */
 export type Offsets = Readonly<Record<number, number>>
@@ -39,6 +39,7 @@ export async function readable(
 ): Promise<Readable> {
   const offsets = await partitionOffsets(brokers, new Map([[topic, partitions]]))
   const readers: PartitionReader[] = []
+  const queue = new ReaderQueue()
   for (const partition of partitions) {
     const found = offsets.get(topic, partition)
     if (found === undefined) continue
@@ -50,7 +51,7 @@ export async function readable(
         : { timeMs: times.fromMs }
     const { offset } = await resolvePosition(brokers, whole, position)
     const bounds = { start: Math.min(Math.max(offset, floor[partition] ?? 0), end), stable, end }
-    readers.push(new PartitionReader(brokers, topic, partition, bounds, testedRange(times)))
+    readers.push(new PartitionReader(brokers, topic, partition, bounds, queue, testedRange(times)))
   }
   if (readers.length > 0) return { topic, readers }
   throw new KafkaError(
