@@ -2,6 +2,7 @@ import { inspect } from 'node:util'
 import pino from 'pino'
 import { AdjustableLogger, type Log4jLevel, type Logger } from '../../env/logger.js'
 import { writeToStderr } from '../../env/process/stdio.js'
+import { once } from '../../protocol/once.js'
 import type { LogLevel } from './log-levels.js'
 import { escapeControls } from './terminal.js'
 
@@ -33,13 +34,21 @@ export function createLogger(
     if (entry.level === pino.levels.values.warn) onWarning?.(entry.fields ?? {}, entry.msg)
     write(label + textLine(entry, format === 'coloured'))
   }
-  const logger =
+  // Loading pino and creating a logger take over 10 ms, and many brokers never log a message.
+  const target = once(() =>
     format === 'json'
       ? pino({ level: 'debug', base: null, serializers: { err: serializeError } }, { write })
       : pino(
           { level: 'debug', base: null, nestedKey: 'fields', serializers: { err: inspectError } },
           { write: writeText },
-        )
+        ),
+  )
+  const logger: Logger = {
+    debug: (fields, message) => target().debug(fields, message),
+    info: (fields, message) => target().info(fields, message),
+    warn: (fields, message) => target().warn(fields, message),
+    error: (fields, message) => target().error(fields, message),
+  }
   const threshold = { level: level === 'silent' ? 'OFF' : (level.toUpperCase() as Log4jLevel) }
   return new AdjustableLogger(logger, threshold)
 }
