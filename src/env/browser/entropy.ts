@@ -1,0 +1,1 @@
+export { randomBytes as secureBytes, randomInt as secureInt } from './crypto.js'
