@@ -248,9 +248,12 @@ try {
   if (process.platform !== 'win32') {
     await check('compiled code is cached for the next start', () => {
       const kept = readdirSync(join(cache, 'samsa/compiled'))
-      const bundles = kept.map((name) => name.split('-')[0]).sort()
+      const entryPoints = kept.map((name) => name.split('-')[0]).sort()
       // `samsa --version` has run in the checkout and in the installation.
-      expect(`${bundles}` === 'chunk,client,client,command', `one file per bundle, not ${kept}`)
+      expect(
+        `${entryPoints}` === 'command,command,library',
+        `one cache per entry point, not ${kept}`,
+      )
     })
   }
   // `script` differs or is missing on other systems.

@@ -1,4 +1,4 @@
-import type { CompiledScript } from '../env/process/compiled-script.js'
+import type { CompileCache } from '../env/process/compile-cache.js'
 import {
   type ExitStatus,
   exitAfterPendingSignals,
@@ -34,7 +34,7 @@ const BACKGROUND = '--background'
 async function run(
   given: readonly string[],
   onReady: () => void,
-  bundle?: CompiledScript,
+  cache?: CompileCache,
 ): Promise<ExitStatus> {
   const script = given[0] === 'tool' ? await import('./tools/server-start.js') : undefined
   const args = script?.serverStartArguments(given) ?? given
@@ -44,15 +44,15 @@ async function run(
     const readyLines = (await script?.kafkaReadyLines(invocation.args)) ?? []
     return start(invocation.args, () => {
       onReady()
-      bundle?.saveOnExit('start', () => true)
+      cache?.saveOnExit('start', () => true)
       for (const line of readyLines) print(line)
     })
   }
   if (invocation.kind === 'exec') {
     const { exec } = await import('./exec/exec.js')
-    return exec(invocation.parsed, () => bundle?.saveOnExit('exec', () => true))
+    return exec(invocation.parsed, () => cache?.saveOnExit('exec', () => true))
   }
-  bundle?.saveOnExit(useOf(invocation), (code) => code !== FAILED && code !== USAGE_ERROR)
+  cache?.saveOnExit(useOf(invocation), (code) => code !== FAILED && code !== USAGE_ERROR)
   // A tool finishes its work, such as committing offsets, even if its output is closed.
   if (invocation.kind === 'tool') ignoreClosedOutput()
   else onPrintError((error) => exitProcess(reportError(error, printStderr)))
@@ -111,9 +111,9 @@ async function startInBackground(
 /**
  * Runs a command line and exits the process.
  *
- * @param bundle the running script, whose compile cache the command extends
+ * @param cache the compile cache, which the command extends
  */
-export function runCommand(args: readonly string[], bundle?: CompiledScript): void {
+export function runCommand(args: readonly string[], cache?: CompileCache): void {
   installSignalPolicy(() =>
     printError('still stopping; to exit immediately, press Ctrl-C or send the signal again'),
   )
@@ -121,7 +121,7 @@ export function runCommand(args: readonly string[], bundle?: CompiledScript): vo
   const onReady = (): void => {
     isReady = true
   }
-  void run(args, onReady, bundle)
+  void run(args, onReady, cache)
     .catch(async (error) => {
       const exitCode = reportError(error, printStderr)
       if (!isReady)
