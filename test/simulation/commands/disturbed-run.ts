@@ -1,3 +1,4 @@
+import type { FetchRequest } from '../../../src/protocol/schema/fetch.js'
 import { assertInvariant } from '../../support/broken-invariant.js'
 import type { CommandCluster, RequestHook } from './cluster.js'
 import { CommandProcess, type Sink } from './command-process.js'
@@ -23,6 +24,8 @@ export class DisturbedRun {
   removal: 'deletion' | 'compaction' | 'recreation' | undefined
   /** The offsets of DeleteRecords, by partition. A kill before the next checkpoint restores those records. */
   readonly deletedBefore = new Map<number, number>()
+  /** Selects the fetches that show that the command has looked up the offsets of {@link topic}. */
+  readsTopic: (request: FetchRequest) => boolean = () => true
   readonly #failures = new Map<string, RegExp>()
   readonly #warnings = new Map<string, RegExp>()
   readonly #triggers: RequestHook[] = []
@@ -80,8 +83,9 @@ export class DisturbedRun {
   afterSelection(description: string, action: () => Promise<void>): void {
     const { cluster } = this
     let remaining = cluster.random.int(3)
-    this.#trigger((api, _, proceed) => {
-      if (api !== 'Fetch' || remaining-- !== 0) return undefined
+    this.#trigger((api, { request }, proceed) => {
+      if (api !== 'Fetch' || !this.readsTopic(request as FetchRequest)) return undefined
+      if (remaining-- !== 0) return undefined
       const done = this.#act(description, action)
       return Promise.race([done, cluster.sleep(cluster.pick([0, 3000]))]).then(() => proceed())
     })

@@ -58,6 +58,8 @@ export const UNREADABLE_TOPICS: Readonly<Record<string, Disturbance>> = {
     }
     await createAcls(run.cluster.operator.client, [acl])
     run.allowFailure(/cannot read topic source: .*TOPIC_AUTHORIZATION_FAILED/)
+    // A group can send its first commit before the response to its first fetch.
+    run.allowWarning(/warning: Offset commit failed: TOPIC_AUTHORIZATION_FAILED$/)
   },
 }
 
@@ -67,6 +69,8 @@ export async function simulateSeveralTopics(cluster: CommandCluster): Promise<st
   const follows = command[0] === 'consume' && !command.includes('--exit')
   const topics = await createTopics(cluster)
   const run = new DisturbedRun(cluster, topics[1]!)
+  const { topicId } = await cluster.operator.requireTopic(run.topic.name)
+  run.readsTopic = ({ topics }) => topics.some((each) => each.topicId === topicId)
   const committed = await commitOffsets(cluster, topics[0]!)
   await run.addOneOf(OUTAGES, 0.4)
   await run.addOneOf(TOPIC_CHANGES, 0.4)
