@@ -89,7 +89,8 @@ const lazyChunks = (root, { inputs }, chunks, modules) => ({
         sourceFileName: basename(path),
         inlineSourcesContent: false,
       })
-      return { contents: code }
+      // esbuild takes such a file for an ES module, so it must convert the source itself.
+      return code.includes('import.meta') ? undefined : { contents: code }
     })
   },
 })

@@ -2,8 +2,9 @@
 import { cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
+import { runInThisContext } from 'node:vm'
 import t, { type Test } from 'tap'
-import { createChunkRequire } from '../../../src/env/process/chunks.js'
+import { ChunkFiles, createChunkRequire } from '../../../src/env/process/chunks.js'
 import { MAIN, Samsa, samsa } from '../../support/samsa-command.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
@@ -33,7 +34,9 @@ function install(t: Test) {
 
 t.test('every module loads', async (t) => {
   const manifest = require('./lib/manifest.cjs')
-  const requireModule = createChunkRequire(MAIN, (name) => manifest[name]())
+  const files = new ChunkFiles(join(dirname(MAIN), CHUNKS), 'memory')
+  // Node's `require` would provide variables such as `exports`, which the loaders do not.
+  const requireModule = createChunkRequire(MAIN, (name) => runInThisContext(files.read(name)!.text))
   let modules = 0
   for (const chunk of Object.keys(manifest)) {
     for (let index = 0; ; index++) {
