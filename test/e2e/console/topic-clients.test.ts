@@ -1,6 +1,9 @@
 import { Kafka, logLevel } from 'kafkajs'
 import t from 'tap'
 import { startBroker } from '../../../src/index.js'
+import { ApiKey } from '../../../src/protocol/api-keys.js'
+import { fetchBody } from '../../support/requests/fetch-requests.js'
+import { WireClient } from '../../support/wire-client.js'
 import { closeBrowser, openPage, screenshot } from './browser.js'
 
 t.teardown(closeBrowser)
@@ -30,6 +33,11 @@ t.test("the topic list and a topic's page name the writers and readers", async (
     .waitFor()
   t.strictSame(await cellsOf('orders'), ['<b>checkout', 'billing'])
   t.strictSame(await cellsOf('unused'), ['none', 'none'])
+  const wire = WireClient.to(broker.bootstrapServers)
+  const request = fetchBody(11, { topic: 'unused' }, [{}], { maxWaitMs: 0 })
+  await wire.send(ApiKey.Fetch, 11, request, { clientId: 'tail' })
+  wire.close()
+  await page.getByRole('gridcell', { name: 'no group; tail (inactive)' }).waitFor()
   await screenshot(page, 'topic-clients-list')
 
   await page.getByRole('link', { name: 'orders' }).click()

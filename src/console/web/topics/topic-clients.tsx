@@ -124,7 +124,16 @@ function Readers({ readers, count, hasDetails = false }: ReadersProps) {
       </span>
     )
   })
-  return <Names items={items} count={count} />
+  const lacksGroup =
+    readers.length > 0 &&
+    count === readers.length &&
+    readers.every(({ group, possibleGroups }) => group === null && possibleGroups.length === 0)
+  return (
+    <>
+      {lacksGroup && !hasDetails && <span class="aside">no group; </span>}
+      <Names items={items} count={count} />
+    </>
+  )
 }
 
 /** @param count the number of names, including omitted ones */
