@@ -9,6 +9,13 @@ export const hasInternalName = (name: string): boolean => INTERNAL_TOPIC.test(na
 /** Topic names cannot contain `*` or `?`. */
 export const isTopicPattern = (text: string): boolean => /[*?]/.test(text)
 
+/** Splits a list of names and patterns at its commas, which topic names cannot contain. */
+export const splitTopicList = (text: string): string[] =>
+  text
+    .split(',')
+    .map((each) => each.trim())
+    .filter((each) => each !== '')
+
 /** Matches `*` with any text and `?` with one character. A regular expression could backtrack for too long. */
 export function matchesTopicPattern(name: string, pattern: string): boolean {
   let [at, next] = [0, 0]

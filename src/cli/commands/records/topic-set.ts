@@ -14,12 +14,14 @@ import {
   isTopicPattern,
   matchesTopicPattern,
   selectTopics,
+  splitTopicList,
 } from '../../../client/topic-selection.js'
 import { NetworkError } from '../../../env/net/network.js'
 import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
 import { adviceOf, problemOf } from '../../../util/error-message.js'
 import { mapInBatches } from '../../../util/map-in-batches.js'
 import type { CommandContext } from '../../context/command.js'
+import { UsageError } from '../../parsing/usage.js'
 import type { ReadOptions, TopicRanges } from './topic-ranges.js'
 
 const MAX_NAMED_INTERNAL = 3
@@ -45,12 +47,14 @@ const isTopicFailure = (error: unknown): boolean =>
   error instanceof KafkaError || error instanceof TopicGoneError || error instanceof NetworkError
 
 /** Depends only on the arguments, so that a pattern has the same output for any number of topics. */
-export const isSeveralTopics = (selectors: readonly string[]): boolean =>
-  selectors.length > 1 || selectors.some(isTopicPattern)
+export const isSeveralTopics = (args: readonly string[]): boolean =>
+  args.length > 1 || args.some((each) => isTopicPattern(each) || each.includes(','))
 
 /** With several topics, the failure of one is reported, and the command continues with the others. */
 export class TopicSet implements TopicList {
   readonly isSeveral: boolean
+  /** The names and patterns. */
+  readonly selectors: readonly string[]
   readonly #patterns: readonly string[]
   /** The topics that were named, or that a pattern has matched. */
   readonly #names: Set<string>
@@ -58,14 +62,16 @@ export class TopicSet implements TopicList {
   readonly #failed = new Set<string>()
   #existing: readonly string[] = []
 
-  /** @param selectors names and patterns */
+  /** @throws UsageError */
   constructor(
     private readonly call: CommandContext,
-    readonly selectors: readonly string[],
+    args: readonly string[],
   ) {
-    this.#patterns = selectors.filter(isTopicPattern)
-    this.#names = new Set(selectors.filter((each) => !isTopicPattern(each)))
-    this.isSeveral = isSeveralTopics(selectors)
+    this.isSeveral = isSeveralTopics(args)
+    this.selectors = this.isSeveral ? args.flatMap(splitTopicList) : args
+    if (this.selectors.length === 0) throw new UsageError('specify a topic or a pattern')
+    this.#patterns = this.selectors.filter(isTopicPattern)
+    this.#names = new Set(this.selectors.filter((each) => !isTopicPattern(each)))
   }
 
   get names(): readonly string[] {

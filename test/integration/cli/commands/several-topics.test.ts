@@ -79,6 +79,9 @@ t.test('one command follows a key through the topics', async (t) => {
     ...new Set((await run(`records ${selectors} -f %t\\n`)).lines.sort()),
   ]
   t.strictSame(await topicsOf('*s'), ['orders', 'payments', 'refunds'])
+  t.strictSame(await topicsOf('refunds,o*'), ['orders', 'refunds'])
+  t.match((await run('records orders,')).lines[0], /^TOPIC .* NOT COMMITTED BY .* HEADERS$/)
+  await t.rejects(run('records ,'), /specify a topic or a pattern/)
   t.strictSame(await topicsOf('o* _schemas'), ['_schemas', 'orders'])
   t.strictSame(await run('records _s* gone orders -f %s\\n'), {
     lines: ['new', 'paid'],
