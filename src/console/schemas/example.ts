@@ -1,27 +1,35 @@
-import { compileGenerator, type GeneratorSchema } from '../../record-io/generate/generator.js'
-import { indentJson } from '../../util/json.js'
+import { moduleBase } from '../../env/process/runtime-require.js'
+import { type Executor, inlineExecutor, JobTimeoutError } from '../../env/threads/executor.js'
+import { ThreadExecutor } from '../../env/threads/thread-executor.js'
+import type { GeneratorSchema } from '../../record-io/generate/generator.js'
+import { exampleJob, type SchemaExample } from './example-job.js'
 
-/** A valid value for the produce form, or the reason why there is none. */
-export type SchemaExample = { readonly json: string } | { readonly problem: string }
+/** The bundled source of `example-worker.ts`. Defined by the build. */
+declare const SAMSA_EXAMPLE_WORKER: string
 
-/** Compiling blocks the broker. A usual schema takes a few milliseconds. */
-const TIMEOUT_MS = 3000
+/** Includes loading the generator, and generating the value after it is compiled. */
+const MAX_JOB_MS = 15_000
 
-export async function schemaExample(
-  schema: GeneratorSchema,
-  nowMs: number,
-): Promise<SchemaExample> {
-  try {
-    const options = {
-      schema,
-      randomSeed: nowMs >>> 0,
-      fillsOptionalFields: true,
-      timeoutMs: TIMEOUT_MS,
+/** Generates examples in a worker thread, because compiling a schema cannot yield. The thread exits when it is idle. */
+export class ExampleGenerator {
+  readonly #executor = openExecutor()
+
+  async generate(schema: GeneratorSchema, nowMs: number): Promise<SchemaExample> {
+    try {
+      return await this.#executor.run(exampleJob, { schema, nowMs })
+    } catch (error) {
+      if (!(error instanceof JobTimeoutError)) throw error
+      return { problem: `cannot generate values: ${error.message}` }
     }
-    const next = (await compileGenerator(options)).start('')
-    return { json: indentJson(next(nowMs).record.value!.toString()) }
-  } catch (error) {
-    if (!(error instanceof TypeError || error instanceof SyntaxError)) throw error
-    return { problem: error.message }
+  }
+}
+
+/** Unbundled sources and the playground have no worker script, and run the job inline. */
+function openExecutor(): Executor {
+  try {
+    const script = SAMSA_EXAMPLE_WORKER
+    return new ThreadExecutor({ script, base: moduleBase, maxThreads: 1, maxJobMs: MAX_JOB_MS })
+  } catch {
+    return inlineExecutor
   }
 }

@@ -12,7 +12,7 @@ import type { SchemaRegistry } from '../../schema-registry/registry.js'
 import { RegistryError } from '../../schema-registry/registry-error.js'
 import type { ConsoleContext } from '../context.js'
 import { comparison, formatSchema, type SchemaComparison } from './comparison.js'
-import { schemaExample } from './example.js'
+import type { ExampleGenerator } from './example.js'
 import { subjectDetail, subjectsOverview } from './overview.js'
 
 /** A schema version, optionally compared with another version. */
@@ -33,6 +33,7 @@ const NewSchema = object({
 
 export const schemasRoutes = (): readonly Route<ConsoleContext>[] => [
   ...viewRoutes(),
+  exampleRoute(),
   ...changeRoutes(),
 ]
 
@@ -64,17 +65,23 @@ const viewRoutes = (): readonly Route<ConsoleContext>[] => [
         return { ...shown, comparison: await comparison(registry, await version(since), schema) }
       }),
   }),
-  route({
+]
+
+function exampleRoute(): Route<ConsoleContext> {
+  let generator: Promise<ExampleGenerator> | undefined
+  return route({
     method: 'GET',
     path: '/schemas/{subject}/{version}/example',
     handle: ({ context, params }) =>
       withRegistry(context, async (registry) => {
         const schema = await registry.version(params.subject!, params.version!)
         const source = await registry.source(schema)
-        return schemaExample({ type: schema.schemaType, source }, context.nowMs())
+        // The module contains the worker's script, which is large.
+        generator ??= import('./example.js').then(({ ExampleGenerator }) => new ExampleGenerator())
+        return (await generator).generate({ type: schema.schemaType, source }, context.nowMs())
       }),
-  }),
-]
+  })
+}
 
 const changeRoutes = (): readonly Route<ConsoleContext>[] => [
   route({
