@@ -1,4 +1,4 @@
-import { selectsTopic } from '../../client/topic-selection.js'
+import { selectsTopic, splitTopicList } from '../../client/topic-selection.js'
 import { badRequest, withBadRequestErrors } from '../../http/http-error.js'
 import { type Route, route } from '../../http/route.js'
 import { integer, list, object, text } from '../../http/schema.js'
@@ -16,9 +16,9 @@ export interface SearchedTopics {
   readonly omitted: readonly string[]
 }
 
-/** The groups that read a record's topic. */
+/** The groups that read a record's topic, by whether they have committed past the record. */
 export interface RecordGroups {
-  readonly count: number
+  readonly committedBy: readonly string[]
   readonly notCommittedBy: readonly string[]
 }
 
@@ -46,7 +46,8 @@ export const searchRoutes = (): readonly Route<ConsoleContext>[] => [
     query: { search: text() },
     handle: async ({ context, query: { search = '' } }): Promise<SearchedTopics> => {
       const names = (await findTopics(context.brokers(), search)).map(({ name }) => name!)
-      const isSearched = (name: string) => selectsTopic('*', name) || selectsTopic(search, name)
+      const selectors = ['*', ...splitTopicList(search)]
+      const isSearched = (name: string) => selectors.some((each) => selectsTopic(each, name))
       return {
         topics: names.filter(isSearched),
         omitted: names.filter((name) => !isSearched(name)),
@@ -77,10 +78,12 @@ export const searchRoutes = (): readonly Route<ConsoleContext>[] => [
       const topics = [...new Set(records.map(({ topic }) => topic))]
       const groups = await TopicGroups.load(context.brokers(), topics)
       return {
-        records: records.map((record) => ({
-          count: groups.groupsOf(record.topic).length,
-          notCommittedBy: groups.notCommittedPast(record),
-        })),
+        records: records.map((record) => {
+          const notCommittedBy = groups.notCommittedPast(record)
+          const behind = new Set(notCommittedBy)
+          const committedBy = groups.groupsOf(record.topic).filter((id) => !behind.has(id))
+          return { committedBy, notCommittedBy }
+        }),
         warnings: groups.warnings,
       }
     },

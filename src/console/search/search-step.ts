@@ -143,9 +143,13 @@ async function readPage(
     failures: offline.map((each) => noLeaderError(topic, each).message),
     ...(untested && { untested }),
     lookups: query.mismatches.lookups,
-    mismatch: mismatchOf(query.mismatches),
+    mismatch: isKeyLookup(filter) ? undefined : mismatchOf(query.mismatches),
   }
 }
+
+/** A key of another type is simply another key. */
+const isKeyLookup = ({ conditions = [] }: SearchFilter): boolean =>
+  conditions.every(({ place, operator }) => place === 'key' && operator === 'is')
 
 /** A mismatch does not fail the search, because a field can have another type in each topic. */
 function mismatchOf(mismatches: TypeMismatches): string | undefined {

@@ -1,7 +1,11 @@
 import { configSourceName, describeConfigs } from '../../admin/configs.js'
 import type { Brokers } from '../../client/brokers.js'
 import { fetchMetadata, requireKnown, type TopicMetadata } from '../../client/metadata.js'
-import { isTopicPattern, matchesTopicPattern } from '../../client/topic-selection.js'
+import {
+  isTopicPattern,
+  matchesTopicPattern,
+  splitTopicList,
+} from '../../client/topic-selection.js'
 import { ConfigResourceType } from '../../metadata/config/resource.js'
 import { minIsrOf } from '../../observe/inspect/min-isr.js'
 import {
@@ -99,16 +103,19 @@ export async function topicsOverview(
 /**
  * Lists topics by name, with the internal ones last.
  *
- * @param search substring of the topic names to include, or a pattern for whole names with `*` and `?`
+ * @param search comma-separated substrings of the names to include, or patterns for whole names with `*` and `?`
  */
 export async function findTopics(
   brokers: Brokers,
   search: string,
 ): Promise<readonly TopicMetadata[]> {
   const { topics } = await fetchMetadata(brokers)
-  const wanted = search.toLowerCase()
+  const wanted = splitTopicList(search.toLowerCase())
   return topics
-    .filter(({ name }) => matchesSearch(name!.toLowerCase(), wanted))
+    .filter(
+      ({ name }) =>
+        wanted.length === 0 || wanted.some((each) => matchesSearch(name!.toLowerCase(), each)),
+    )
     .sort((a, b) => Number(a.isInternal) - Number(b.isInternal) || (a.name! < b.name! ? -1 : 1))
 }
 

@@ -7,7 +7,13 @@ import { MessageDetail } from '../topics/message-detail.js'
 import { type Draft, Produce } from '../topics/produce.js'
 import { pathOf } from '../topics/use-messages.js'
 import { Warnings } from '../topics/warnings.js'
-import { GROUPS_TITLE, ResultTable, recordLink, UncommittedGroups } from './result-table.js'
+import {
+  GROUPS_TITLE,
+  GroupLinks,
+  ResultTable,
+  recordLink,
+  UncommittedGroups,
+} from './result-table.js'
 import { recordId } from './search-results.js'
 import { SearchSummary } from './search-summary.js'
 import { useRecordGroups } from './use-record-groups.js'
@@ -16,7 +22,7 @@ import type { SearchForm } from './use-search-form.js'
 
 /** Searches the listed topics, and shows the results beside the selected record. */
 export function RecordSearch({ form, kafka }: { form: SearchForm; kafka: string }) {
-  const { selected, setSelected, deserializers } = form
+  const { selected, setSelected, conditions, deserializers } = form
   const search = useSearch(form)
   const { results, error, restart } = search
   const rows = results?.rows ?? []
@@ -30,12 +36,13 @@ export function RecordSearch({ form, kafka }: { form: SearchForm; kafka: string 
   return (
     <>
       {error && <ErrorAlert error={error} />}
-      <SearchSummary search={search} />
+      <SearchSummary search={search} conditions={conditions} />
       {groups.error && <ErrorAlert error={groups.error} />}
       <Warnings warnings={groups.warnings} />
       <Split label="Results and details" first={55} alone={!selected}>
         <ResultTable
           rows={rows}
+          conditions={conditions}
           groups={groups}
           selected={selected}
           onSelect={setSelected}
@@ -52,18 +59,17 @@ export function RecordSearch({ form, kafka }: { form: SearchForm; kafka: string 
             properties={[
               ['Topic', <a href={recordLink(selected)}>{selected.topic}</a>],
               [GROUPS_TITLE, <UncommittedGroups record={selected} groups={groups} />],
+              [
+                'Committed by',
+                <GroupLinks record={selected} groups={groups} field="committedBy" />,
+              ],
             ]}
             onEdit={setDraft}
             onClose={() => setSelected(undefined)}
           />
         )}
       </Split>
-      <small>
-        “{GROUPS_TITLE}” names the groups that read the topic and have not committed past the
-        record.
-        {omitted.length > 0 &&
-          ` To search an internal topic, enter its name: ${omitted.join(', ')}.`}
-      </small>
+      <Footnote omitted={omitted} />
       {selected && draft && (
         <EditDialog
           topic={selected.topic}
@@ -75,6 +81,13 @@ export function RecordSearch({ form, kafka }: { form: SearchForm; kafka: string 
     </>
   )
 }
+
+const Footnote = ({ omitted }: { omitted: readonly string[] }) => (
+  <small>
+    “{GROUPS_TITLE}” names the groups that read the topic and have not committed past the record.
+    {omitted.length > 0 && ` To search an internal topic, enter its name: ${omitted.join(', ')}.`}
+  </small>
+)
 
 interface EditDialogProps {
   readonly topic: string

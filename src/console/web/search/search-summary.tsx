@@ -1,3 +1,4 @@
+import type { Condition } from '../../../record-io/display/record-filter.js'
 import { Tag } from '../components/display.js'
 import { formatCount, formatNumber, formatTime } from '../components/format.js'
 import { linkTo } from '../location.js'
@@ -7,9 +8,16 @@ import type { Search } from './use-search.js'
 /** Maximum number of warnings in the list. */
 const MAX_WARNINGS = 100
 
+interface SearchSummaryProps {
+  readonly search: Search
+  readonly conditions: readonly Condition[]
+}
+
 /** Shows the progress of a search, and whether its results are complete. */
-export function SearchSummary({ search }: { search: Search }) {
-  const { results, isRunning, stop, resume, restart } = search
+export function SearchSummary({ search, conditions }: SearchSummaryProps) {
+  const { results, isRunning, error, stop, resume, restart } = search
+  // An invalid filter would fail again.
+  if (error?.status === 400) return null
   const isPaused = !isRunning && results !== undefined && results.unfinishedTopics > 0
   return (
     <>
@@ -17,6 +25,7 @@ export function SearchSummary({ search }: { search: Search }) {
         <span role="status">
           {results && `${describeFound(results)} `}
           <Completeness {...search} />
+          {!isRunning && results?.rows.length === 0 && nearMissHint(conditions)}
         </span>
         {isPaused && (
           <button type="button" onClick={resume}>
@@ -38,6 +47,15 @@ function describeFound({ rows, scanned, selection, absentFields }: SearchResults
     `Found ${formatNumber(rows.length)} in ${formatCount(scanned, 'offset')} of ${topics}.`,
     ...absentFields.map((path) => `No record tested has the field ${path}.`),
   ].join(' ')
+}
+
+function nearMissHint(conditions: readonly Condition[]): string {
+  const texts = conditions
+    .filter(({ operator }) => operator === 'contains' || operator === 'is')
+    .map(({ text = '' }) => text)
+  if (texts.some((text) => text !== text.trim())) return ' The text starts or ends with a space.'
+  const hasLetters = texts.some((text) => text.toLowerCase() !== text.toUpperCase())
+  return hasLetters ? ' The search is case-sensitive.' : ''
 }
 
 function Completeness({ results, isRunning }: Search) {
