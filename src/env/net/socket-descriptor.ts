@@ -1,4 +1,4 @@
-import type { Writable } from 'node:stream'
+import { Writable } from 'node:stream'
 import { RUNTIME } from '../process/runtime.js'
 
 /** The undocumented part of `net.Socket`. */
@@ -11,10 +11,13 @@ interface SocketWithHandle {
  * its order only while the stream has no write in flight. Do not retain the result: once the socket is destroyed,
  * the number may belong to another file.
  *
- * @returns undefined for TLS, on Windows, Bun and Deno, and if the socket is destroyed or has ended its side
+ * @returns undefined for TLS, on Windows, Bun and Deno, and if the socket is destroyed, has ended its side or has a
+ *   replaced `write`
  */
 export function descriptorOf(socket: Writable): number | undefined {
   if (RUNTIME !== 'Node' || !socket.writable || 'encrypted' in socket) return undefined
+  // A program that wraps `write` expects to see every byte.
+  if (socket.write !== Writable.prototype.write) return undefined
   const fd = (socket as SocketWithHandle)._handle?.fd
   return typeof fd === 'number' && fd >= 0 ? fd : undefined
 }

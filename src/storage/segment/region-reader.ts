@@ -52,6 +52,8 @@ export function readRegion(read: RegionRead): RecordRegion | undefined {
   const lastIndexed = Math.max(start, offsetIndex.positionUpTo(end - 1))
   const endOffset = endOffsetAt(headers, lastIndexed, end, endPosition)
   if (endOffset === undefined || endOffset <= firstOffset) return undefined
+  // If another program has shortened the file, a read into a buffer reports that as an error code.
+  if (headers.readSync(Buffer.allocUnsafe(1), 0, 1, end - 1) === 0) return undefined
   const region = regions.open(start, length)
   return region && new RecordRegion(region, firstOffset, endOffset)
 }

@@ -178,6 +178,19 @@ t.test('an injected read fault fires for a region', withRegions, async (t) => {
   t.ok(log.offline)
 })
 
+t.test('a segment that another program has shortened gets no region', withRegions, async (t) => {
+  const { log } = await setUp(t, 5)
+  const { region } = await openRegion(log, 0, MEGABYTE)
+  region.release()
+  fs.truncateSync(`${log.directory}/${'0'.repeat(20)}.log`, region.length - 100)
+  const limits = { offset: 0, maxBytes: MEGABYTE, upToOffset: 5 }
+  t.equal(
+    log.readRegion({ ...limits, isCommitted: false, precedingBytes: 10 * MEGABYTE }),
+    undefined,
+  )
+  await t.rejects(async () => log.read(0, MEGABYTE, 5, true), { code: ErrorCode.CORRUPT_MESSAGE })
+})
+
 /** Returns a region after the probe of its file system has enabled sendfile. */
 function openSendableRegion(log: Log, maxBytes: number): ReturnType<typeof openRegion> {
   return until(async () => {

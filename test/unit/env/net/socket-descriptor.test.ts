@@ -35,6 +35,12 @@ t.test('an ended or destroyed socket has no descriptor', async (t) => {
   t.equal(descriptorOf(accepted), undefined)
 })
 
+t.test('a socket whose write is wrapped has no descriptor', async (t) => {
+  const { accepted } = await connectedPair(t)
+  accepted.write = accepted.write.bind(accepted)
+  t.equal(descriptorOf(accepted), undefined)
+})
+
 t.test('a TLS socket has no descriptor', async (t) => {
   const { accepted } = await connectedPair(t)
   t.equal(descriptorOf(new tls.TLSSocket(accepted, { isServer: true })), undefined)
