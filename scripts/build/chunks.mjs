@@ -29,6 +29,9 @@ const NODE_GLOBALS = [
   'CryptoKey',
 ]
 
+/** Replaces SWC's getters, which slow each use of an export. Variables and lazy re-exports need them. */
+const PLAIN_EXPORTS = `module.exports = Object.defineProperty({ ...exports }, '__esModule', { value: true })`
+
 const isSource = (path) => path.startsWith('src/')
 
 /** Names a module's chunk after its package, its frequent uses or its folder. */
@@ -90,7 +93,9 @@ const lazyChunks = (root, { inputs }, chunks, modules) => ({
         inlineSourcesContent: false,
       })
       // esbuild takes such a file for an ES module, so it must convert the source itself.
-      return code.includes('import.meta') ? undefined : { contents: code }
+      if (code.includes('import.meta')) return undefined
+      const needsGetters = /^export (let |\*|\{)/m.test(readFileSync(path, 'utf8'))
+      return { contents: needsGetters ? code : `${code}\n${PLAIN_EXPORTS}` }
     })
   },
 })
