@@ -1,4 +1,4 @@
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { cpSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { build } from 'esbuild'
 import { buildChunks } from './chunks.mjs'
@@ -26,7 +26,8 @@ export async function buildEntryPoints(common, dist, environment) {
 
   const manifest = './lib/manifest.cjs'
   const lines = names.map((name) => `  '${name}': () => require('../${folder}/${name}.cjs'),\n`)
-  mkdirSync(join(dist, 'lib'))
+  // With this copy, the library also runs if a user's script has deleted `cli`.
+  cpSync(join(dist, folder, 'chunks.json.br'), join(dist, 'lib/chunks.json.br'))
   writeFileSync(join(dist, manifest), `module.exports = {\n${lines.join('')}}\n`)
   const { exports } = Object.values(metafile.outputs).find((each) => each.entryPoint === LIBRARY)
   const eager = EAGER.map((name) => modules.get(`src/env/${name}.ts`).id)

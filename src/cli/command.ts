@@ -1,3 +1,4 @@
+import { fillEntropyPool } from '../env/entropy.js'
 import type { CompileCache } from '../env/process/compile-cache.js'
 import {
   type ExitStatus,
@@ -114,6 +115,7 @@ async function startInBackground(
  * @param cache the compile cache, which the command extends
  */
 export function runCommand(args: readonly string[], cache?: CompileCache): void {
+  fillEntropyPool()
   installSignalPolicy(() =>
     printError('still stopping; to exit immediately, press Ctrl-C or send the signal again'),
   )

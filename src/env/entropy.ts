@@ -8,7 +8,12 @@ const POOL_BYTES = 4096
 const INT_BYTES = 6
 const INT_RANGE = 2 ** (8 * INT_BYTES)
 
-let pool: Buffer | undefined
+let pool: Buffer = Buffer.alloc(0)
+
+/** Reads the first random bytes. Only the command calls this, because a test's mocks of `fs` would notice it. */
+export function fillEntropyPool(): void {
+  pool = readPool()
+}
 
 function readPool(): Buffer {
   const none = Buffer.alloc(0)
@@ -18,9 +23,7 @@ function readPool(): Buffer {
     const bytes = Buffer.alloc(POOL_BYTES)
     const descriptor = openSync('/dev/urandom', 'r')
     try {
-      // A test may have mocked `readSync`.
-      const isFilled = readSync(descriptor, bytes) === POOL_BYTES && bytes.some(Boolean)
-      return isFilled ? bytes : none
+      return readSync(descriptor, bytes) === POOL_BYTES ? bytes : none
     } finally {
       closeSync(descriptor)
     }
@@ -31,7 +34,6 @@ function readPool(): Buffer {
 
 /** Removes bytes from the pool, or returns undefined if it has too few. */
 function take(length: number): Buffer | undefined {
-  pool ??= readPool()
   if (length > pool.length) return undefined
   const bytes = Buffer.alloc(length)
   pool.copy(bytes)

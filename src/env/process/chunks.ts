@@ -1,5 +1,5 @@
 // Reads and runs the chunks that `scripts/build/chunks.mjs` builds.
-import { join } from 'node:path'
+import { sep } from 'node:path'
 import { checksum, type Source } from './compile-cache.js'
 import { attempt, openFile, readContent } from './loader-files.js'
 import { nodeGlobal, requireBuiltin } from './node-global.js'
@@ -47,15 +47,15 @@ export class ChunkFiles {
   constructor(
     private readonly folder: string,
     holder: 'descriptor' | 'memory',
+    path = `${folder}${sep}chunks.json.br`,
   ) {
-    const path = join(folder, 'chunks.json.br')
     this.#archive = attempt(() =>
       holder === 'descriptor' ? openFile(path) : readContent(path).bytes,
     )
   }
 
   pathOf(name: string): string {
-    return join(this.folder, `${name}.cjs`)
+    return `${this.folder}${sep}${name}.cjs`
   }
 
   /** Returns the source of a chunk's factory, or undefined if a bundler has inlined the chunk. */

@@ -1,11 +1,12 @@
 import { accessSync, constants, readdirSync, rmSync, statSync } from 'node:fs'
-import { basename, dirname, join } from 'node:path'
 import { Script } from 'node:vm'
 import { createPrivateDirectory } from '../disk/private-file.js'
 import { CACHE_DEPTH, cacheDirectory } from './cache-directory.js'
 import { attempt, readContent, replaceContent } from './loader-files.js'
 import { requireBuiltin } from './node-global.js'
 
+const { basename, dirname, join } = requireBuiltin<typeof import('node:path')>('node:path')
+const user = process.getuid?.()
 const { crc32 } = requireBuiltin<typeof import('node:zlib')>('node:zlib')
 
 /** Maximum number of caches, one per entry point, installation and Node build. The oldest are deleted. */
@@ -102,7 +103,7 @@ export class CompileCache {
 /** Compiles a script with a cache file, if that is intact and the current user's, and copies its header. */
 function restore(file: string, header: Header, filename: string, text: string): Script | undefined {
   const { bytes, uid } = readContent(file)
-  if (uid !== (process.getuid?.() ?? uid)) return undefined
+  if (uid !== (user ?? uid)) return undefined
   if (checksum(bytes.subarray(CHECKSUM_BYTES)) !== bytes.readUInt32BE()) return undefined
   const codeOffset = bytes.indexOf('\n', CHECKSUM_BYTES) + 1
   const stored: Header = JSON.parse(bytes.toString('utf8', CHECKSUM_BYTES, codeOffset))

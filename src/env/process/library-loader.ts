@@ -33,7 +33,7 @@ const prefersRequire =
  */
 export function loadLibrary(manifest: Manifest, base: string): Library {
   const folder = join(dirname(base.startsWith('file:') ? fileURLToPath(base) : base), SAMSA_CHUNKS)
-  const files = new ChunkFiles(folder, 'memory')
+  const files = new ChunkFiles(folder, 'memory', join(folder, '../../lib/chunks.json.br'))
   const cache = new CompileCache('library', folder, prefersRequire ? {} : process.env)
   const compile = (name: string): ChunkFactory | undefined => {
     const source = files.read(name)

@@ -115,6 +115,15 @@ t.test('the command runs without the files that an image deletes', async (t) => 
   t.pass('it is ready')
 })
 
+t.test('the library runs without the files of the command', async (t) => {
+  const { directory, dist, run } = install(t)
+  for (const name of ['cli.cjs', 'cli']) rmSync(join(dist, name), { recursive: true })
+  const script = join(directory, 'test.cjs')
+  writeFileSync(script, "require('./dist/index.cjs').startBroker().then((each) => each.close())")
+  const test = run('', script)
+  t.equal(await test.ended(), 0, test.stderr)
+})
+
 const WATCH_FS = `const fs = require('node:fs')
 const { startBroker } = require('./dist/index.cjs')
 startBroker().then(async (broker) => {
@@ -122,6 +131,7 @@ startBroker().then(async (broker) => {
   for (const name of Object.keys(fs).filter((name) => name.endsWith('Sync'))) {
     fs[name] = () => void calls.push(name)
   }
+  require('node:path').join = () => void calls.push('join')
   await broker.createTopic('orders')
   await broker.topic('orders').produce({ value: 'a' })
   await broker.report()

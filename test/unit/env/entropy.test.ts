@@ -1,7 +1,8 @@
 import t from 'tap'
-import { secureBytes, secureInt } from '../../../src/env/entropy.js'
+import { fillEntropyPool, secureBytes, secureInt } from '../../../src/env/entropy.js'
 
 // These tests use the pool of 4096 bytes in order, and the last one exhausts it.
+fillEntropyPool()
 
 t.test('an invalid bound is rejected', async (t) => {
   for (const bound of [0, -1, 1.5, 2 ** 48, Number.NaN]) {
