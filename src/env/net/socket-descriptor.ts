@@ -1,8 +1,9 @@
 import { Writable } from 'node:stream'
 import { RUNTIME } from '../process/runtime.js'
 
-/** The undocumented part of `net.Socket`. */
+/** The members of `net.Socket` that are used. `_handle` is undocumented. */
 interface SocketWithHandle {
+  readonly timeout?: number | undefined
   readonly _handle?: { readonly fd?: unknown } | null
 }
 
@@ -12,12 +13,14 @@ interface SocketWithHandle {
  * the number may belong to another file.
  *
  * @returns undefined for TLS, on Windows, Bun and Deno, and if the socket is destroyed, has ended its side or has a
- *   replaced `write`
+ *   timeout or a replaced `write`
  */
 export function descriptorOf(socket: Writable): number | undefined {
   if (RUNTIME !== 'Node' || !socket.writable || 'encrypted' in socket) return undefined
   // A program that wraps `write` expects to see every byte.
   if (socket.write !== Writable.prototype.write) return undefined
+  // Only the stream restarts the timer of `setTimeout`.
+  if ((socket as SocketWithHandle).timeout) return undefined
   const fd = (socket as SocketWithHandle)._handle?.fd
   return typeof fd === 'number' && fd >= 0 ? fd : undefined
 }

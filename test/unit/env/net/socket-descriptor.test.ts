@@ -41,6 +41,11 @@ t.test('a socket whose write is wrapped has no descriptor', async (t) => {
   t.equal(descriptorOf(accepted), undefined)
 })
 
+t.test('a socket with a timeout has no descriptor', async (t) => {
+  const { accepted } = await connectedPair(t)
+  t.equal(descriptorOf(accepted.setTimeout(60_000)), undefined)
+})
+
 t.test('a TLS socket has no descriptor', async (t) => {
   const { accepted } = await connectedPair(t)
   t.equal(descriptorOf(new tls.TLSSocket(accepted, { isServer: true })), undefined)
