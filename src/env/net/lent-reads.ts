@@ -1,4 +1,5 @@
 import type net from 'node:net'
+import { Readable } from 'node:stream'
 import { RUNTIME } from '../process/runtime.js'
 import type { SocketListener } from './network.js'
 
@@ -21,7 +22,11 @@ const canSkipStream = (socket: net.Socket): boolean =>
   socket.readableFlowing === true &&
   socket.readableLength === 0 &&
   !socket.destroyed &&
-  socket.listenerCount('data') === 1
+  socket.listenerCount('data') === 1 &&
+  // Only the stream restarts an idle timeout, and calls the methods that another program may have wrapped.
+  !socket.timeout &&
+  socket.emit === Readable.prototype.emit &&
+  socket.push === Readable.prototype.push
 
 /**
  * Reads a plaintext socket into reused buffers, and lends them to a listener that has `nextBuffer`. Otherwise, Node

@@ -116,6 +116,30 @@ for (const [way, prepare] of [
   })
 }
 
+for (const method of ['emit', 'push'] as const) {
+  t.test(`a wrapper of ${method} sees the data`, async (t) => {
+    const { client, accepted, seen } = await borrowing(t)
+    const original = accepted[method]
+    let bytes = 0
+    accepted[method] = (...args: unknown[]): boolean => {
+      bytes += args.find(Buffer.isBuffer)?.length ?? 0
+      return Reflect.apply(original, accepted, args)
+    }
+    client.write(sized(Buffer.from('seen')))
+    await until(() => seen.frames.length === 1)
+    t.equal(bytes, 8)
+  })
+}
+
+t.test('a socket with an idle timeout reads through the stream, which restarts it', async (t) => {
+  const { client, seen } = await borrowing(t, (socket) => socket.setTimeout(600_000))
+  for (const count of [1, 2]) {
+    client.write(sized(Buffer.from('active')))
+    await until(() => seen.frames.length === count)
+  }
+  t.equal(seen.memory.size, 2)
+})
+
 t.test('a paused socket stops reading', async (t) => {
   const { client, accepted, socket } = await borrowing(t)
   socket.pause()
