@@ -64,7 +64,7 @@ const partitionColumn: Column<MessageRow> = {
 const matchColumn: Column<MatchedRow> = {
   title: 'Match',
   width: 'minmax(12ch, 3fr)',
-  from: 480,
+  from: 860,
   cell: ({ matches }) => <Matches of={matches} />,
 }
 
@@ -78,7 +78,7 @@ const columnsOf = (
   {
     title: 'Timestamp',
     width: '29ch',
-    from: hasFilter ? 860 : 660,
+    from: 660,
     cell: ({ timestampMs }) => formatTimestamp(timestampMs),
   },
   {
