@@ -7,8 +7,10 @@ FROM node:24-slim AS package
 ARG TARBALL=samsa.tgz
 COPY ${TARBALL} /tmp/samsa.tgz
 RUN npm install --global --omit=dev --no-audit --no-fund /tmp/samsa.tgz
-# The image runs only the command, so the library's entry points and types are not needed.
+# The image runs only the command, so the library bundles and their types are not needed.
 RUN cd /usr/local/lib/node_modules/samsa/dist && rm -r index.* lib types types-cjs
+# The compile cache depends on the bundle's modification time, of which a layer stores only whole seconds.
+RUN touch --date="@$(date +%s)" /usr/local/lib/node_modules/samsa/dist/cli/*.js
 
 FROM node:24-slim
 # Programs that probes and start scripts call in the other images; see docs/dependencies.md.

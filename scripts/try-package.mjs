@@ -248,12 +248,9 @@ try {
   if (process.platform !== 'win32') {
     await check('compiled code is cached for the next start', () => {
       const kept = readdirSync(join(cache, 'samsa/compiled'))
-      const entryPoints = kept.map((name) => name.split('-')[0]).sort()
+      const bundles = kept.map((name) => name.split('-')[0]).sort()
       // `samsa --version` has run in the checkout and in the installation.
-      expect(
-        `${entryPoints}` === 'command,command,library',
-        `one cache per entry point, not ${kept}`,
-      )
+      expect(`${bundles}` === 'chunk,client,client,command', `one file per bundle, not ${kept}`)
     })
   }
   // `script` differs or is missing on other systems.

@@ -2,7 +2,8 @@
 import { spawnSync } from 'node:child_process'
 import { chmodSync, cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { buildEntryPoints } from './entry-points.mjs'
+import { buildCommand } from './command.mjs'
+import { buildLibrary } from './library.mjs'
 import { writeNotices } from './notices.mjs'
 import { bundlePage } from './page.mjs'
 import { writePlaygroundAsset } from './playground-site.mjs'
@@ -70,15 +71,19 @@ export async function buildPackage(root, dist) {
       SAMSA_PAGE: JSON.stringify(JSON.stringify(page.files)),
     },
     legalComments: 'none',
+    metafile: true,
     logLevel: 'warning',
   }
 
-  const metafile = await buildEntryPoints(common, dist)
+  const results = await Promise.all([buildLibrary(common, dist), buildCommand(common, dist)])
   // Users' scripts may run the command by this path.
   writeFileSync(join(dist, 'cli.js'), "#!/usr/bin/env node\nimport './cli.cjs'\n")
   // Existing links to the command must still work after a rebuild.
   for (const name of ['cli.cjs', 'cli.js']) chmodSync(join(dist, name), 0o755)
-  const metafiles = [...workers.metafiles, page.metafile, metafile]
+  const metafiles = [
+    ...workers.metafiles,
+    ...[page, ...results.flat()].map(({ metafile }) => metafile),
+  ]
   writeNotices(root, metafiles, join(dist, 'THIRD-PARTY-LICENSES.txt'))
   await writePlaygroundAsset(root, dist)
   buildTypes(root, dist)

@@ -13,7 +13,7 @@ import {
 } from 'node:fs'
 import { resolve } from 'node:path'
 import { build } from 'esbuild'
-import { buildEntryPoints } from '../build/entry-points.mjs'
+import { buildCommand } from '../build/command.mjs'
 import { bundlePage } from '../build/page.mjs'
 import { bundleWorkers } from '../build/worker.mjs'
 
@@ -21,9 +21,7 @@ import { bundleWorkers } from '../build/worker.mjs'
 const STATE = 'build/state.json'
 const BUILD_SCRIPTS = [
   'scripts/test/compile.mjs',
-  'scripts/build/chunks.json',
-  'scripts/build/chunks.mjs',
-  'scripts/build/entry-points.mjs',
+  'scripts/build/command.mjs',
   'scripts/build/labs.mjs',
   'scripts/build/page.mjs',
   'scripts/build/worker.mjs',
@@ -76,7 +74,7 @@ async function buildConstants() {
   }
 }
 
-/** Brings build/ up to date. `withCommand` also builds the command and the library as they are shipped. */
+/** Brings build/ up to date. `withCommand` also bundles the CLI as it is shipped. */
 export async function compile({ withCommand }) {
   const state = readState()
   // Tests pack and release the product into these folders once per run.
@@ -125,9 +123,15 @@ export async function compile({ withCommand }) {
 
   if (withCommand && state.command !== productDigest) {
     rmSync('build/command', { recursive: true, force: true })
-    await buildEntryPoints(
-      { ...common, absWorkingDir: resolve('.'), bundle: true, legalComments: 'none' },
-      resolve('build/command'),
+    await buildCommand(
+      {
+        ...common,
+        absWorkingDir: resolve('.'),
+        bundle: true,
+        packages: 'external',
+        metafile: true,
+      },
+      'build/command',
       { XDG_CACHE_HOME: resolve('build/cache') },
     )
     state.command = productDigest

@@ -1,5 +1,4 @@
-import { fillEntropyPool } from '../env/entropy.js'
-import type { CompileCache } from '../env/process/compile-cache.js'
+import type { CompiledScript } from '../env/process/compiled-script.js'
 import {
   type ExitStatus,
   exitAfterPendingSignals,
@@ -35,7 +34,7 @@ const BACKGROUND = '--background'
 async function run(
   given: readonly string[],
   onReady: () => void,
-  cache?: CompileCache,
+  bundle?: CompiledScript,
 ): Promise<ExitStatus> {
   const script = given[0] === 'tool' ? await import('./tools/server-start.js') : undefined
   const args = script?.serverStartArguments(given) ?? given
@@ -45,15 +44,15 @@ async function run(
     const readyLines = (await script?.kafkaReadyLines(invocation.args)) ?? []
     return start(invocation.args, () => {
       onReady()
-      cache?.saveOnExit('start', () => true)
+      bundle?.saveOnExit('start', () => true)
       for (const line of readyLines) print(line)
     })
   }
   if (invocation.kind === 'exec') {
     const { exec } = await import('./exec/exec.js')
-    return exec(invocation.parsed, () => cache?.saveOnExit('exec', () => true))
+    return exec(invocation.parsed, () => bundle?.saveOnExit('exec', () => true))
   }
-  cache?.saveOnExit(useOf(invocation), (code) => code !== FAILED && code !== USAGE_ERROR)
+  bundle?.saveOnExit(useOf(invocation), (code) => code !== FAILED && code !== USAGE_ERROR)
   // A tool finishes its work, such as committing offsets, even if its output is closed.
   if (invocation.kind === 'tool') ignoreClosedOutput()
   else onPrintError((error) => exitProcess(reportError(error, printStderr)))
@@ -112,10 +111,9 @@ async function startInBackground(
 /**
  * Runs a command line and exits the process.
  *
- * @param cache the compile cache, which the command extends
+ * @param bundle the running script, whose compile cache the command extends
  */
-export function runCommand(args: readonly string[], cache?: CompileCache): void {
-  fillEntropyPool()
+export function runCommand(args: readonly string[], bundle?: CompiledScript): void {
   installSignalPolicy(() =>
     printError('still stopping; to exit immediately, press Ctrl-C or send the signal again'),
   )
@@ -123,7 +121,7 @@ export function runCommand(args: readonly string[], cache?: CompileCache): void 
   const onReady = (): void => {
     isReady = true
   }
-  void run(args, onReady, cache)
+  void run(args, onReady, bundle)
     .catch(async (error) => {
       const exitCode = reportError(error, printStderr)
       if (!isReady)

@@ -1,23 +1,30 @@
-// The package's `samsa` executable. It runs the chunks that `scripts/build/chunks.mjs` builds, with a compile cache.
+// The package's `samsa` executable. It runs a bundle that `scripts/build/command.mjs` builds, with a compile cache.
+import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { readNamedFile } from '../env/disk/host-files.js'
-import { ChunkFiles, createChunkRequire } from '../env/process/chunks.js'
-import { CompileCache } from '../env/process/compile-cache.js'
+import { CompiledScript, compileCacheDirectory } from '../env/process/compiled-script.js'
 import { mapStackTraces } from '../env/process/stack-traces.js'
+import { fitsClientBundle } from './client-bundle.js'
 import type * as command from './command.js'
 
-/** The chunks' folder relative to this script, and the module id of `command.ts`. Defined by the build. */
-declare const SAMSA_CHUNKS: string
-declare const SAMSA_ENTRY: string
+/** The bundles' file names without their extension, which differ between builds. Defined by the build. */
+declare const SAMSA_FULL_BUNDLE: string
+declare const SAMSA_CLIENT_BUNDLE: string
 
-const folder = join(__dirname, SAMSA_CHUNKS)
-const files = new ChunkFiles(folder, process.platform === 'win32' ? 'memory' : 'descriptor')
-const cache = new CompileCache('command', folder, process.env)
-mapStackTraces(folder, (script) => readNamedFile(`${script}.map`).toString())
-const requireModule = createChunkRequire(__filename, (name) => {
-  const path = files.pathOf(name)
-  const source = files.read(name)
-  if (source === undefined) throw new Error(`Cannot read ${path}. Install samsa again.`)
-  return cache.compile(path, source).runInThisContext()
+interface Module {
+  exports?: typeof command
+}
+type Bundle = (require: NodeJS.Require, module: Module, filename: string) => void
+
+const args = process.argv.slice(2)
+const name = fitsClientBundle(args) ? SAMSA_CLIENT_BUNDLE : SAMSA_FULL_BUNDLE
+const path = join(__dirname, 'cli', `${name}.js`)
+mapStackTraces(path, () => readNamedFile(`${path}.map`).toString())
+const script = new CompiledScript(path, {
+  directory: compileCacheDirectory(process.env),
+  key: name,
 })
-requireModule<typeof command>(SAMSA_ENTRY).runCommand(process.argv.slice(2), cache)
+const loaded: Module = {}
+const bundle = script.run() as Bundle
+bundle(createRequire(path), loaded, path)
+loaded.exports!.runCommand(args, script)

@@ -1,4 +1,4 @@
-import { secureBytes, secureInt } from './entropy.js'
+import { randomBytes, randomInt } from './crypto.js'
 
 /** A source of randomness. It is injected so that a simulation can repeat a run from its seed. */
 export interface Random {
@@ -11,9 +11,9 @@ export interface Random {
 
 /** The operating system's cryptographically secure generator. */
 export const systemRandom: Random = {
-  int: (bound) => secureInt(bound),
-  fraction: () => secureInt(2 ** 47) / 2 ** 47,
-  bytes: (length) => secureBytes(length),
+  int: (bound) => randomInt(bound),
+  fraction: () => randomInt(2 ** 47) / 2 ** 47,
+  bytes: (length) => randomBytes(length),
 }
 
 /** Creates a deterministic generator (mulberry32). It is not suitable for secrets. */

@@ -112,7 +112,6 @@ export abstract class TestBrokers implements RunningBrokers {
   readonly #parts: TestParts
   readonly #givenAcls
   #closing: Promise<void> | undefined
-  #afterClose: (() => void) | undefined
   #restarting: Promise<void> | undefined
 
   /** @param parts must be running */
@@ -505,11 +504,6 @@ export abstract class TestBrokers implements RunningBrokers {
     return this.close()
   }
 
-  /** Sets the last step of `close`. The package's loader extends its compile cache there. */
-  afterClose(step: () => void): void {
-    this.#afterClose = step
-  }
-
   async #restart(): Promise<void> {
     this.#requireOpen()
     await this.#parts.stop()
@@ -541,7 +535,6 @@ export abstract class TestBrokers implements RunningBrokers {
     // Wait for a restart in progress, so that whatever it starts is stopped below.
     await this.#restarting?.catch(() => {})
     await this.#parts.stop()
-    this.#afterClose?.()
   }
 
   protected get metadata(): MetadataImage {

@@ -34,7 +34,7 @@ export function createLogger(
     if (entry.level === pino.levels.values.warn) onWarning?.(entry.fields ?? {}, entry.msg)
     write(label + textLine(entry, format === 'coloured'))
   }
-  // Loading pino and creating a logger take over 10 ms, and many brokers never log a message.
+  // Creating a logger takes about 10 ms, and many brokers never log a message.
   const target = once(() =>
     format === 'json'
       ? pino({ level: 'debug', base: null, serializers: { err: serializeError } }, { write })

@@ -15,6 +15,7 @@ export function readAsset(name: string): string | undefined {
     return sea.getAsset(name, 'utf8')
   }
   const folder = dirname(moduleBase.startsWith('file:') ? fileURLToPath(moduleBase) : moduleBase)
-  const path = join(folder, name)
-  return fs.existsSync(path) ? fs.readFileSync(path, 'utf8') : undefined
+  // The code is in `dist` or in one of its subfolders.
+  const path = [join(folder, name), join(folder, '..', name)].find(fs.existsSync)
+  return path && fs.readFileSync(path, 'utf8')
 }

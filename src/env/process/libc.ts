@@ -1,4 +1,4 @@
-import { nodeGlobal } from './node-global.js'
+import { globalThis as nodeGlobal } from './node-global.js'
 import { RUNTIME } from './runtime.js'
 
 /** Functions of the C library on 64-bit Linux. Each returns -1 after an error. */

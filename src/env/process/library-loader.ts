@@ -1,66 +1,116 @@
-import { dirname, join } from 'node:path'
+import { readFileSync } from 'node:fs'
+// webpack rewrites calls of `createRequire` if it is imported by name.
+import Module from 'node:module'
+import { basename, dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { type ChunkFactory, ChunkFiles, createChunkRequire } from './chunks.js'
-import { CompileCache } from './compile-cache.js'
-import { attempt, isReadFileMocked } from './loader-files.js'
-import { nodeGlobal } from './node-global.js'
+import { CompiledScript, compileCacheDirectory } from './compiled-script.js'
+import { globalThis as nodeGlobal } from './node-global.js'
 import { findSandboxContext } from './sandbox-context.js'
 
-/** The chunks' folder, the id of `index.ts`, and the ids of the modules that cannot wait. Defined by the build. */
-declare const SAMSA_CHUNKS: string
-declare const SAMSA_ENTRY: string
-declare const SAMSA_EAGER: readonly string[]
+const FIRST_LINE = 'module.exports ='
 
-/** A static `require` of each chunk by its name, which bundlers follow. */
-type Manifest = Readonly<Record<string, () => ChunkFactory>>
-type Brokers = { afterClose(step: () => void): void }
-type Start = (options?: object) => Promise<Brokers>
+/** Runs a chunk. Its file consists of {@link FIRST_LINE}, followed by this function. */
+type ChunkFactory = (
+  require: (id: string) => unknown,
+  module: { exports: object },
+  filename: string,
+) => void
+
+/** The chunks that `scripts/build/library.mjs` builds. An id is a path relative to `lib/`. */
+export interface ChunkManifest {
+  /** The chunk that exports the public API. */
+  readonly entry: string
+  /** The chunk with all code that an ordinary start needs. */
+  readonly core: string
+  /** A static `require` of each chunk, which bundlers follow. */
+  readonly chunks: Readonly<Record<string, () => ChunkFactory>>
+}
+
+type Start = (options?: object) => Promise<object>
 type Library = Record<'startBroker' | 'startCluster', Start>
 
 /** Whether a test runner such as Jest has loaded this module into its own `vm` context. */
 const isSandboxed = nodeGlobal !== globalThis
+
 const context = isSandboxed ? findSandboxContext(globalThis) : undefined
-/** Only `require` applies source maps. Jest's fails between tests, when a broker can still need a chunk. */
-const prefersRequire =
-  !isSandboxed &&
-  Boolean(process.sourceMapsEnabled || process.versions.bun || process.versions.deno)
+
+/** Node applies no source map to a `vm.Script`. */
+const canUseCache = (): boolean =>
+  isSandboxed
+    ? context !== undefined
+    : !process.sourceMapsEnabled && !process.versions.bun && !process.versions.deno
+
+/** Runs each chunk once. The module cache cannot guarantee that, because `jest.resetModules()` clears it. */
+class ChunkLoader {
+  readonly #modules = new Map<string, { exports: object }>()
+  #coreScript: CompiledScript | undefined
+
+  constructor(
+    private readonly manifest: ChunkManifest,
+    private readonly base: string,
+  ) {}
+
+  /** Returns the exports of a chunk or of a built-in module. */
+  require(id: string): unknown {
+    if (!Object.hasOwn(this.manifest.chunks, id)) return this.#requireBuiltin(id)
+    let loaded = this.#modules.get(id)
+    if (loaded === undefined) {
+      loaded = { exports: {} }
+      const factory = this.#compile(id) ?? this.manifest.chunks[id]!()
+      factory((other) => this.require(other), loaded, this.base)
+      this.#modules.set(id, loaded)
+    }
+    return loaded.exports
+  }
+
+  saveCompileCache(): void {
+    this.#coreScript?.save()
+  }
+
+  /** Bypasses the test runner's `require`, on Node 20.16 and later. */
+  #requireBuiltin(id: string): unknown {
+    return nodeGlobal.process.getBuiltinModule?.(id) ?? Module.createRequire(this.base)(id)
+  }
+
+  /** Compiles a chunk without `require`, or returns undefined if that is unnecessary or impossible. */
+  #compile(id: string): ChunkFactory | undefined {
+    const isCached = id === this.manifest.core && canUseCache()
+    const file = isCached || isSandboxed ? this.#read(id) : undefined
+    if (file === undefined) return undefined
+    // biome-ignore lint/security/noGlobalEval: Jest's `require` fails between tests, when a client can still use a feature for the first time.
+    if (!isCached) return globalThis.eval(`${file.source}\n//# sourceURL=${file.path}`)
+    const cache = { directory: compileCacheDirectory(process.env), key: basename(id, '.cjs') }
+    this.#coreScript = new CompiledScript(file.path, cache, file.source)
+    return this.#coreScript.run(context) as ChunkFactory
+  }
+
+  /** Returns the source of a chunk's factory, with the line numbers of its file. */
+  #read(id: string): { path: string; source: string } | undefined {
+    try {
+      const entryPoint = this.base.startsWith('file:') ? fileURLToPath(this.base) : this.base
+      const path = join(dirname(entryPoint), 'lib', id)
+      const text = readFileSync(path, 'latin1')
+      // A test may have mocked `readFileSync`.
+      if (!text.startsWith(`${FIRST_LINE}\n(function`)) return undefined
+      return { path, source: text.slice(FIRST_LINE.length) }
+    } catch {
+      // A bundler has inlined the chunk.
+      return undefined
+    }
+  }
+}
 
 /**
- * Loads the packaged library. The compile cache is written after the first start and the first `close()`, when no
- * client is waiting. An exit handler would not run, because test runners kill their workers.
+ * Loads the packaged library. The compile cache is written after the first start, when no client is waiting yet.
+ * An exit handler would not run, because test runners kill their workers.
  *
  * @param base the path or URL of the package's entry point
  */
-export function loadLibrary(manifest: Manifest, base: string): Library {
-  const folder = join(dirname(base.startsWith('file:') ? fileURLToPath(base) : base), SAMSA_CHUNKS)
-  const files = new ChunkFiles(folder, 'memory', join(folder, '../../lib/chunks.json.br'))
-  const cache = new CompileCache('library', folder, prefersRequire ? {} : process.env)
-  const compile = (name: string): ChunkFactory | undefined => {
-    const source = files.read(name)
-    if (source === undefined) return undefined
-    if (isSandboxed && context === undefined) {
-      // biome-ignore lint/security/noGlobalEval: A `vm.Script` would run outside the sandbox.
-      return globalThis.eval(`${source.text}\n//# sourceURL=${files.pathOf(name)}`)
-    }
-    const script = cache.compile(files.pathOf(name), source)
-    return context ? script.runInContext(context) : script.runInThisContext()
-  }
-  const load = (name: string): ChunkFactory => {
-    // The file may be gone.
-    const required = prefersRequire && !isReadFileMocked() && attempt(manifest[name]!)
-    return typeof required === 'function' ? required : (compile(name) ?? manifest[name]!())
-  }
-  const requireModule = createChunkRequire(base, load)
-  for (const id of SAMSA_EAGER) requireModule(id)
-  const library = requireModule<Library>(SAMSA_ENTRY)
-
-  let isFirstStart = true
-  const afterStart = (brokers: Brokers): Brokers => {
-    if (isFirstStart) {
-      isFirstStart = false
-      cache.save('start')
-      brokers.afterClose(() => cache.save('close'))
-    }
+export function loadLibrary(manifest: ChunkManifest, base: string): Library {
+  const loader = new ChunkLoader(manifest, base)
+  const library = loader.require(manifest.entry) as Library
+  const afterStart = (brokers: object): object => {
+    loader.saveCompileCache()
     return brokers
   }
   return {

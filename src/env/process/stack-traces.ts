@@ -1,30 +1,29 @@
 import { dirname, join } from 'node:path'
 
 /**
- * Makes stack traces show source positions for the frames of bundled scripts. This changes the whole process,
+ * Makes stack traces show source positions for the frames of one bundled script. This changes the whole process,
  * so only the command calls it. V8 formats a stack when it is first read, and the map is loaded only then.
  *
  * Node's own support does not fit: `--enable-source-maps` ignores `vm.Script`, and `module.SourceMap` decodes all
  * mappings into objects, which blocks the event loop and retains tens of MB.
  *
- * @param prefix the start of the scripts' file names in stack traces; sources are shown relative to their directory
- * @param readMap returns a script's source map as JSON; if it throws, frames keep their positions in the script
+ * @param script the script's file name in stack traces; sources are shown relative to its directory
+ * @param readMap returns the source map as JSON; if it throws, frames keep their positions in the script
  */
-export function mapStackTraces(prefix: string, readMap: (script: string) => string): void {
-  const maps = new Map<string, SourceMapIndex>()
+export function mapStackTraces(script: string, readMap: () => string): void {
+  let map: SourceMapIndex | undefined
   const format = (frame: NodeJS.CallSite): string => {
     const text = String(frame)
-    const script = frame.getFileName()
-    if (!script?.startsWith(prefix)) return text
+    if (frame.getFileName() !== script) return text
     const line = frame.getLineNumber() ?? 0
     const column = frame.getColumnNumber() ?? 0
     try {
-      if (!maps.has(script)) maps.set(script, new SourceMapIndex(JSON.parse(readMap(script))))
+      map ??= new SourceMapIndex(JSON.parse(readMap()))
     } catch {
       // The package may have been upgraded or removed while this process runs.
       return text
     }
-    const origin = maps.get(script)!.find(line - 1, column - 1)
+    const origin = map.find(line - 1, column - 1)
     if (origin === undefined) return text
     const position = `${join(dirname(script), origin.source)}:${origin.line + 1}:${origin.column + 1}`
     return text.replace(`${script}:${line}:${column}`, () => position)

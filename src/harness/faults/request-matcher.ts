@@ -63,9 +63,9 @@ export class RequestMatcher {
   constructor(
     spec: FaultSpec,
     readonly broker: BrokerKnowledge,
-    api?: ApiSelector,
+    api: ApiSelector = 'api' in spec ? spec.api : '*',
   ) {
-    this.#apis = selectedApis(api ?? ('api' in spec ? spec.api : '*'))
+    this.#apis = selectedApis(api)
     this.#isClient =
       spec.clientId === undefined ? undefined : nameMatcher(spec.clientId, broker.onPatternTimeout)
     this.#connection = spec.connection

@@ -29,7 +29,7 @@ export type ResponseHeader = Infer<typeof ResponseHeader>
  * @throws RangeError for an unknown API, whose requests cannot be parsed at all
  */
 export function requestHeaderVersion(apiKey: number, apiVersion: number): 1 | 2 {
-  return headerVersionOfRequest(apiOf(apiKey).request, apiVersion)
+  return includes(apiOf(apiKey).request.flexible, apiVersion) ? 2 : 1
 }
 
 /**
@@ -38,21 +38,10 @@ export function requestHeaderVersion(apiKey: number, apiVersion: number): 1 | 2 
  * @throws RangeError for an unknown API
  */
 export function responseHeaderVersion(apiKey: number, apiVersion: number): 0 | 1 {
-  return headerVersionOfResponse(apiOf(apiKey).response, apiVersion)
-}
-
-// A caller that has the message does not use `apis`, which loads the schemas of all APIs.
-type Framed = Pick<AnyMessage, 'key' | 'flexible'>
-
-function headerVersionOfRequest({ flexible }: Framed, apiVersion: number): 1 | 2 {
-  return includes(flexible, apiVersion) ? 2 : 1
-}
-
-function headerVersionOfResponse({ key, flexible }: Framed, apiVersion: number): 0 | 1 {
   // A client sends ApiVersions before it knows the broker's versions, so it must always be able to
   // parse the response (KIP-511).
-  if (key === ApiKey.ApiVersions) return 0
-  return includes(flexible, apiVersion) ? 1 : 0
+  if (apiKey === ApiKey.ApiVersions) return 0
+  return includes(apiOf(apiKey).response.flexible, apiVersion) ? 1 : 0
 }
 
 function apiOf(key: number): Api {
@@ -107,7 +96,7 @@ export function encodeRequestFrame<V, I>(
   }
   const writer = new Writer()
   writer.beginFrame()
-  writeMessage(writer, RequestHeader, headerVersionOfRequest(message, apiVersion), fullHeader)
+  writeMessage(writer, RequestHeader, requestHeaderVersion(message.key, apiVersion), fullHeader)
   writeMessage(writer, message, apiVersion, body)
   return writer.frame()
 }
@@ -131,7 +120,7 @@ export function writeResponse<V, I>(
 ): Writer {
   const writer = new Writer()
   writer.beginFrame()
-  const headerVersion = headerVersionOfResponse(message, apiVersion)
+  const headerVersion = responseHeaderVersion(message.key, apiVersion)
   writeMessage(writer, ResponseHeader, headerVersion, { correlationId })
   writeMessage(writer, message, apiVersion, body)
   return writer
@@ -153,7 +142,7 @@ export function decodeResponseFrame<V, I>(
   apiVersion: number,
   frame: Buffer,
 ): DecodedResponse<V> {
-  const headerVersion = headerVersionOfResponse(message, apiVersion)
+  const headerVersion = responseHeaderVersion(message.key, apiVersion)
   const { value: header, end } = decode(ResponseHeader, headerVersion, frame)
   const { value: body } = decode(message, responseVersion(message, apiVersion, frame), frame, end)
   return { correlationId: header.correlationId, body }

@@ -38,5 +38,5 @@ t.test('the stack of a logged error points to the source', async (t) => {
   await until(() => /injected.*\n/.test(broker.stderr), 'the error to be logged')
   const { err } = broker.logged.find((entry) => 'err' in entry) as { err: { stack: string } }
   t.match(firstSourceLine(err.stack), containing('process.memoryUsage()'))
-  t.notMatch(err.stack, /cli.\w+.[\w.-]+\.cjs/)
+  t.notMatch(err.stack, /command-\w+\.js/)
 })

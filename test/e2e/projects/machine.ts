@@ -140,10 +140,18 @@ export function otherRelease(): string {
   if (existsSync(main)) return main
   cpSync(dirname(MAIN), folder, { recursive: true })
   process.once('exit', () => rmSync(folder, { recursive: true }))
-  for (const name of readdirSync(join(folder, 'cli'), { recursive: true, encoding: 'utf8' })) {
-    const path = join(folder, 'cli', name)
-    if (!name.endsWith('.cjs')) continue
-    writeFileSync(path, readFileSync(path, 'utf8').replaceAll(`"${SAMSA_VERSION}"`, '"99.0.0"'))
+  const bundles = readdirSync(join(folder, 'cli')).filter((name) => name.endsWith('.js'))
+  let launcher = readFileSync(main, 'utf8')
+  for (const name of bundles) {
+    const text = readFileSync(join(folder, 'cli', name), 'utf8')
+    // The name is the key of the compile cache.
+    const key = name.slice(0, -'.js'.length)
+    launcher = launcher.replaceAll(key, `other-${key}`)
+    writeFileSync(
+      join(folder, 'cli', `other-${name}`),
+      text.replaceAll(`"${SAMSA_VERSION}"`, '"99.0.0"'),
+    )
   }
+  writeFileSync(main, launcher)
   return main
 }

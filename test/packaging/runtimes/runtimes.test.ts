@@ -189,7 +189,7 @@ t.test('Jest loads features after resetModules() and after teardown', (t) =>
   expectJest(t, { testMatch: ['**/late.spec.cjs'], testEnvironment: './late-environment.cjs' }, 1),
 )
 
-/** Sources that an ordinary test must not read. */
+/** Sources that must stay behind `import()`. */
 const OPTIONAL = [
   /src\/(cli|labs|playground)\//,
   /src\/explore\/(?!trial\/join\.ts)/,
@@ -203,14 +203,17 @@ const OPTIONAL = [
 ]
 
 t.test('an ordinary test loads no optional module', async (t) => {
-  // With source maps, the chunks are loaded with `require`.
+  // With source maps, the core is loaded with `require` too.
   const args = ['--enable-source-maps', 'ordinary.cjs']
   const { stdout } = await runWithoutTap(process.execPath, args, { cwd: project })
-  const chunks = (JSON.parse(stdout) as string[]).filter((file) => /samsa\/dist\/cli\//.test(file))
+  const chunks = (JSON.parse(stdout) as string[]).filter((file) =>
+    /samsa\/dist\/lib\/.+-/.test(file),
+  )
+  t.equal(chunks.length, 2, 'the core and the chunk that exports it', { chunks })
   const sources = chunks.flatMap(
     (file): string[] => JSON.parse(readFileSync(`${file}.map`, 'utf8')).sources,
   )
-  t.ok(sources.includes('../../../src/broker/api/produce.ts'))
+  t.ok(sources.includes('../../src/broker/api/produce.ts'))
   t.strictSame(
     sources.filter((source) => OPTIONAL.some((pattern) => pattern.test(source))),
     [],
@@ -220,21 +223,17 @@ t.test('an ordinary test loads no optional module', async (t) => {
 t.test('the first start writes the compile cache, and later ones reuse it', async (t) => {
   const env = { XDG_CACHE_HOME: temporaryDirectory(t) }
   const directory = join(env.XDG_CACHE_HOME, 'samsa/compiled')
-  const inodes = () =>
-    readdirSync(directory, { recursive: true, encoding: 'utf8' })
-      .filter((name) => name.endsWith('library-start'))
-      .map((name) => statSync(join(directory, name)).ino)
+  const inodes = () => readdirSync(directory).map((name) => statSync(join(directory, name)).ino)
   await expectRun(t, [process.execPath, 'ordinary.cjs'], /^\[/, { env })
   const written = inodes()
-  t.equal(readdirSync(directory).length, 1)
-  t.ok(written.length > 0)
+  t.equal(written.length, 1)
   await expectRun(t, [process.execPath, 'main.mjs'], ALL_OK, { env })
   t.strictSame(inodes(), written)
 })
 
 t.test('stack traces have function names, and source positions on request', async (t) => {
   const script = ['-e', "require('samsa').startBroker({ profile: 'x' }).catch(console.log)"]
-  await expectRun(t, [process.execPath, ...script], /at profileProperties \(.*samsa\/dist\/cli\//)
+  await expectRun(t, [process.execPath, ...script], /at profileProperties \(.*samsa\/dist\/lib\//)
   const mapped = /at profileProperties \(.*samsa\/src\/harness\/options\/profiles\.ts:/
   await expectRun(t, [process.execPath, '--enable-source-maps', ...script], mapped)
 })

@@ -1,0 +1,102 @@
+import { isAscii } from 'node:buffer'
+import { readFileSync } from 'node:fs'
+import { basename, join, resolve } from 'node:path'
+import { build } from 'esbuild'
+
+/** Targets of `import()` that the client bundle omits. `src/cli/client-bundle.ts` lists its commands. */
+const OMITTED_FROM_CLIENT = [
+  'src/cli/start/start.js',
+  'src/cli/exec/exec.js',
+  'src/cli/start/options/container.js',
+  'src/cli/commands/traffic/decode/',
+  'src/cli/terminal/log.js',
+  'src/cli/commands/labs/playground-site.js',
+  'src/cli/commands/init/init.js',
+  'src/cli/commands/local/up/',
+  'src/cli/storage/',
+  'src/cli/commands/traffic/open-tap.js',
+  'src/cli/tools/run.js',
+  'src/cli/tools/server-start.js',
+  'src/console/',
+  'src/explore/',
+  'src/labs/',
+]
+
+/** @returns {import('esbuild').Plugin} */
+const omitFromClient = (root) => ({
+  name: 'omit-from-client',
+  setup({ onResolve }) {
+    const omitted = OMITTED_FROM_CLIENT.map((path) => join(root, path))
+    onResolve({ filter: /^\./ }, ({ kind, path, resolveDir }) => {
+      if (kind !== 'dynamic-import') return undefined
+      const target = resolve(resolveDir, path)
+      return omitted.some((prefix) => target.startsWith(prefix)) ? { external: true } : undefined
+    })
+  },
+})
+
+/** Builds a script and not a module, because Node 20 can cache compiled code only for scripts. */
+async function buildBundle(common, folder, name, plugins = []) {
+  const result = await build({
+    ...common,
+    entryPoints: { [name]: 'src/cli/command.ts' },
+    plugins,
+    outdir: join(folder, 'cli'),
+    // The hash is the key of the compile cache. It also keeps a running process from reading a newer build's map.
+    entryNames: '[name]-[hash]',
+    format: 'cjs',
+    // A script has no `import()`, and uses `__filename` in place of `import.meta.url`.
+    supported: { 'dynamic-import': false },
+    logOverride: { 'empty-import-meta': 'silent' },
+    banner: { js: '(function (require, module, __filename) {"use strict";' },
+    footer: { js: '})' },
+    // Identifiers stay for stack traces. Lines are short because Node prints the line of an uncaught error.
+    minifyWhitespace: true,
+    minifySyntax: true,
+    lineLimit: 160,
+    legalComments: 'none',
+    sourcemap: 'external',
+    sourcesContent: false,
+    metafile: true,
+  })
+  const script = Object.keys(result.metafile.outputs).find((path) => path.endsWith('.js'))
+  if (!isAscii(readFileSync(resolve(common.absWorkingDir, script)))) {
+    throw new Error(`${script} must be ASCII, because the launcher reads it as Latin-1`)
+  }
+  return { result, name: basename(script, '.js') }
+}
+
+/**
+ * Builds the command into `folder`: the launcher `cli.cjs`, and in `cli/` two bundles with their source maps.
+ *
+ * @param common esbuild options, including every `define` that the sources need
+ * @param environment replaces `process.env` when the launcher locates the compile cache
+ * @returns esbuild's results
+ */
+export async function buildCommand(common, folder, environment) {
+  const [full, client] = await Promise.all([
+    buildBundle(common, folder, 'command'),
+    buildBundle(common, folder, 'client', [omitFromClient(common.absWorkingDir)]),
+  ])
+  if ('src/broker/api/produce.ts' in client.result.metafile.inputs) {
+    throw new Error(
+      'The client bundle contains the broker. Add its importer to OMITTED_FROM_CLIENT.',
+    )
+  }
+  const launcher = await build({
+    ...common,
+    entryPoints: ['src/cli/launcher.ts'],
+    // Node loads CommonJS faster than an ES module.
+    outfile: join(folder, 'cli.cjs'),
+    format: 'cjs',
+    banner: { js: '#!/usr/bin/env node' },
+    define: {
+      ...(environment && { 'process.env': JSON.stringify(environment) }),
+      SAMSA_FULL_BUNDLE: JSON.stringify(full.name),
+      SAMSA_CLIENT_BUNDLE: JSON.stringify(client.name),
+    },
+    sourcemap: false,
+    metafile: true,
+  })
+  return [full.result, client.result, launcher]
+}

@@ -1,0 +1,150 @@
+// Builds the library: a core chunk with everything that `src/index.ts` imports statically, further chunks for the
+// modules behind `import()`, and the ESM and CommonJS entry points, which run them with `library-loader.ts`.
+import { isAscii } from 'node:buffer'
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { basename, join, relative } from 'node:path'
+import { build, transform } from 'esbuild'
+
+const ENTRY = 'src/index.ts'
+
+/** Globals that Jest's jsdom environment removes or replaces. The library takes them from Node's global object. */
+const NODE_GLOBALS = [
+  'Uint8Array',
+  'ArrayBuffer',
+  'SharedArrayBuffer',
+  'TextDecoder',
+  'TextEncoder',
+  'structuredClone',
+  'URL',
+  'URLSearchParams',
+  'AbortController',
+  'AbortSignal',
+  'fetch',
+  'Headers',
+  'crypto',
+  'CryptoKey',
+]
+
+/**
+ * esbuild groups modules by the set of `import()` targets that reach them, which would split the core into about 60
+ * files. This plugin makes every target import the entry point, so that all core modules have the same set.
+ */
+const oneCoreChunk = (root) => ({
+  name: 'one-core-chunk',
+  setup({ onResolve, onLoad, resolve }) {
+    onResolve({ filter: /^/, namespace: 'file' }, async ({ kind, path, resolveDir }) => {
+      if (kind !== 'dynamic-import') return undefined
+      const target = await resolve(path, { kind: 'import-statement', resolveDir })
+      if (target.external || target.errors.length > 0) return undefined
+      return { namespace: 'lazy', path: relative(root, target.path).replaceAll('\\', '/') }
+    })
+    onLoad({ filter: /^/, namespace: 'lazy' }, ({ path }) => ({
+      resolveDir: root,
+      contents: `import './${ENTRY}'
+        import * as target from './${path}'
+        export * from './${path}'
+        export default target.default`,
+    }))
+  },
+})
+
+/** Splits the sources into chunks in memory. They are ES modules, because esbuild can split no other format. */
+const splitIntoChunks = (common, folder) =>
+  build({
+    ...common,
+    entryPoints: [ENTRY],
+    format: 'esm',
+    splitting: true,
+    write: false,
+    outdir: folder,
+    outExtension: { '.js': '.cjs' },
+    // The hash is the key of the compile cache.
+    entryNames: '[name]-[hash]',
+    sourcemap: 'inline',
+    sourcesContent: false,
+    metafile: true,
+    plugins: [oneCoreChunk(common.absWorkingDir)],
+    // Most targets of `import()` have no default export.
+    logOverride: { 'import-is-undefined': 'silent' },
+    inject: ['src/env/process/node-global.ts'],
+    define: {
+      ...common.define,
+      ...Object.fromEntries(NODE_GLOBALS.map((name) => [name, `globalThis.${name}`])),
+      'import.meta.url': '__filename',
+    },
+  })
+
+/** Writes a chunk as a CommonJS module that exports a `ChunkFactory`. */
+async function writeChunk({ path, text }) {
+  const { code, map } = await transform(text, {
+    format: 'cjs',
+    target: 'node20',
+    supported: { 'dynamic-import': false },
+    // The parentheses make V8 compile the function immediately, instead of parsing it twice.
+    banner: 'module.exports =\n(function (require, module, __filename) {"use strict";',
+    footer: `})\n//# sourceMappingURL=${basename(path)}.map`,
+    // Identifiers stay for stack traces. Lines are short because Node prints the line of an uncaught error.
+    minifyWhitespace: true,
+    lineLimit: 160,
+    sourcemap: 'external',
+    sourcesContent: false,
+  })
+  if (!isAscii(Buffer.from(code))) {
+    throw new Error(`${path} must be ASCII, because the loader reads it as Latin-1`)
+  }
+  writeFileSync(path, code)
+  writeFileSync(`${path}.map`, map)
+}
+
+/** Writes the `ChunkManifest`, and returns the names that the library exports. */
+function writeManifest({ outputs }, file) {
+  const paths = Object.keys(outputs)
+  const entry = paths.find((path) => outputs[path].entryPoint === ENTRY)
+  const core = paths.find((path) => 'src/testing/start.ts' in outputs[path].inputs)
+  const idOf = (path) => `'./${basename(path)}'`
+  const lines = [
+    'module.exports = {',
+    `  entry: ${idOf(entry)},`,
+    `  core: ${idOf(core)},`,
+    '  chunks: {',
+    ...paths.map(idOf).map((id) => `    ${id}: () => require(${id}),`),
+    '  },',
+    '}\n',
+  ]
+  writeFileSync(file, lines.join('\n'))
+  return outputs[entry].exports
+}
+
+const buildEntryPoint = (common, names, options) =>
+  build({
+    ...common,
+    ...options,
+    stdin: {
+      resolveDir: common.absWorkingDir,
+      // A user's bundler may convert ESM to CommonJS, which has no `import.meta`.
+      contents: `import manifest from './lib/manifest.cjs'
+        import { loadLibrary } from './src/env/process/library-loader.ts'
+        export const { ${names} } = loadLibrary(manifest, import.meta.url ?? __filename)`,
+    },
+    external: ['./lib/manifest.cjs'],
+    logOverride: { 'empty-import-meta': 'silent' },
+  })
+
+/**
+ * Builds `index.js`, `index.cjs` and `lib/` into `folder`.
+ *
+ * @param common esbuild options, including every `define` that the sources need
+ * @returns esbuild's result for the chunks
+ */
+export async function buildLibrary(common, folder) {
+  const lib = join(folder, 'lib')
+  const result = await splitIntoChunks(common, lib)
+  mkdirSync(lib, { recursive: true })
+  const names = writeManifest(result.metafile, join(lib, 'manifest.cjs'))
+  await Promise.all([
+    ...result.outputFiles.map(writeChunk),
+    buildEntryPoint(common, names, { format: 'esm', outfile: join(folder, 'index.js') }),
+    buildEntryPoint(common, names, { format: 'cjs', outfile: join(folder, 'index.cjs') }),
+  ])
+  return result
+}

@@ -1,1 +1,0 @@
-export { randomBytes as secureBytes, randomInt as secureInt } from './crypto.js'
