@@ -14,13 +14,14 @@ import {
 import Module from 'node:module'
 import { dirname, join } from 'node:path'
 import { type Context, Script } from 'node:vm'
+import zlib from 'node:zlib'
 import { createPrivateDirectory, replaceFile } from '../disk/private-file.js'
 import { CACHE_DEPTH, cacheDirectory } from './cache-directory.js'
 
 /** Maximum number of cache files, one per script, installation and Node build. The oldest are deleted. */
 const MAX_CACHE_FILES = 24
-/** A cache file has the SHA-256 digest of the rest, a line with the JSON array of its uses, and the code. */
-const DIGEST_BYTES = 32
+/** A cache file has the checksum of the rest, a line with the JSON array of its uses, and the code. */
+const CHECKSUM_BYTES = 4
 
 export interface CompileCache {
   /** The current user's cache directory; undefined disables the cache. */
@@ -97,7 +98,7 @@ export class CompiledScript {
     try {
       const uses = Buffer.from(`${JSON.stringify([...this.#cachedUses])}\n`)
       const content = Buffer.concat([uses, this.#script.createCachedData()])
-      replaceFile(file, Buffer.concat([digest(content), content]), 0o600)
+      replaceFile(file, Buffer.concat([checksum(content), content]), 0o600)
       removeOldest(dirname(file))
     } catch {
       // The cache is optional, and the disk may be full.
@@ -118,6 +119,14 @@ export class CompiledScript {
 }
 
 const digest = (data: Buffer | string): Buffer => createHash('sha256').update(data).digest()
+
+/** Detects damage. SHA-256 takes about 10 ms longer than CRC-32, which needs Node 20.15. */
+function checksum(data: Buffer): Buffer {
+  if (typeof zlib.crc32 !== 'function') return digest(data).subarray(0, CHECKSUM_BYTES)
+  const bytes = Buffer.alloc(CHECKSUM_BYTES)
+  bytes.writeUInt32BE(zlib.crc32(data))
+  return bytes
+}
 
 function modificationTime(path: string): number | undefined {
   try {
@@ -140,8 +149,8 @@ function readCache(file: string): { uses: string[]; code: Buffer } | undefined {
     const owner = process.getuid?.()
     if (owner !== undefined && fstatSync(descriptor).uid !== owner) return undefined
     const bytes = readFileSync(descriptor)
-    const content = bytes.subarray(DIGEST_BYTES)
-    if (!digest(content).equals(bytes.subarray(0, DIGEST_BYTES))) return undefined
+    const content = bytes.subarray(CHECKSUM_BYTES)
+    if (!checksum(content).equals(bytes.subarray(0, CHECKSUM_BYTES))) return undefined
     const lineEnd = content.indexOf('\n')
     return {
       uses: JSON.parse(content.toString('utf8', 0, lineEnd)),
