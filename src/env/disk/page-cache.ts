@@ -12,7 +12,10 @@ const SLOW_AGAIN_MS = 1000
 /** Copying this much blocks the event loop for less than 1 ms. */
 const MAX_SYNC_READ_BYTES = 2 * 1024 * 1024
 
-type ContextSwitches = Pick<NodeJS.ResourceUsage, 'voluntaryContextSwitches' | 'involuntaryContextSwitches'>
+type ContextSwitches = Pick<
+  NodeJS.ResourceUsage,
+  'voluntaryContextSwitches' | 'involuntaryContextSwitches'
+>
 
 /**
  * Estimates the content of the page cache from this process's recent reads and writes. Reading cached data
@@ -29,7 +32,10 @@ export class PageCache {
   /** The counts before the current read. They take a system call, so only a read after a slow one has them. */
   #switchesBefore: ContextSwitches | undefined
 
-  constructor(maxBytes = os.totalmem() * SHARE_OF_MEMORY, private readonly contextSwitches: () => ContextSwitches = () => process.resourceUsage()) {
+  constructor(
+    maxBytes = os.totalmem() * SHARE_OF_MEMORY,
+    private readonly contextSwitches: () => ContextSwitches = () => process.resourceUsage(),
+  ) {
     this.#maxChunks = Math.floor(maxBytes / CHUNK_BYTES)
   }
 

@@ -97,8 +97,19 @@ t.test('regions change neither responses nor the history', withRegions, async (t
     await server.close()
   })
   const options = { clientId: 'regions' }
-  const topic = { name: TOPIC, numPartitions: PARTITIONS.length, replicationFactor: 1, assignments: [], configs: [] }
-  await regions.send(ApiKey.CreateTopics, 7, { topics: [topic], timeoutMs: 30_000, validateOnly: false }, options)
+  const topic = {
+    name: TOPIC,
+    numPartitions: PARTITIONS.length,
+    replicationFactor: 1,
+    assignments: [],
+    configs: [],
+  }
+  await regions.send(
+    ApiKey.CreateTopics,
+    7,
+    { topics: [topic], timeoutMs: 30_000, validateOnly: false },
+    options,
+  )
   const random = seededRandom(1)
   for (const partition of PARTITIONS) {
     await fill(server.services.replicas.partition(TOPIC, partition).log, random)
