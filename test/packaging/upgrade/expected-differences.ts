@@ -7,6 +7,9 @@ export interface ExpectedDifference {
   readonly upgradeNote: string | false
 }
 
+const PYTHON_KIT =
+  'test/packaging/release/python.test.ts > the Python kit installs from its wheel and runs without Node'
+
 /** Empty this list when you add a release. */
 export const EXPECTED_DIFFERENCES: readonly ExpectedDifference[] = [
   {
@@ -34,5 +37,22 @@ export const EXPECTED_DIFFERENCES: readonly ExpectedDifference[] = [
     ],
     reason: 'An interrupted command ends by the signal, so that a calling script also stops.',
     upgradeNote: 'An interrupted command [ends by the signal]',
+  },
+  {
+    failures: [
+      `${PYTHON_KIT} > test_errors_spell_options_as_the_caller_does[<lambda>-partition, from_, max]`,
+    ],
+    reason: 'The error for an unknown option also lists the new time options.',
+    upgradeNote: false,
+  },
+  {
+    failures: [`${PYTHON_KIT} > test_types_match_the_control_api`],
+    reason: 'A journal entry has the new field `reasons`, which the old types lack.',
+    upgradeNote: false,
+  },
+  {
+    failures: [`${PYTHON_KIT} > its test runner exits with 0`],
+    reason: 'This follows from the two failures above.',
+    upgradeNote: false,
   },
 ]
