@@ -1,4 +1,5 @@
 import { isUtf8 } from '../../env/values.js'
+import { encodedData } from '../../schema-registry/decoding/framing.js'
 import type { SubjectSchema } from '../../schema-registry/model.js'
 import type { RecordSource, SourceRecord } from '../read/record-source.js'
 import { schemaFields } from './field-types.js'
@@ -21,7 +22,10 @@ export function withSerializedKeys(source: RecordSource, serializer: Serializer)
       const keyed = chunk.filter(({ record }) => record.key !== null)
       const warnings = [...(chunk[0]?.warnings ?? [])]
       const warn = (warning: string): void => void warnings.push(warning)
-      const texts = keyed.map(({ at, record: { key } }) => {
+      const texts = keyed.map(({ at, record }) => {
+        if (encodedData(record, 'key') !== undefined)
+          throw new TypeError(`${at}.key is already serialized with a schema: omit --key-subject`)
+        const { key } = record
         if (!isUtf8(key!)) throw new TypeError(`${at}.key is binary data, not JSON or text`)
         const text = key!.toString()
         if (onlyField === undefined || /^\s*\{/.test(text)) return text

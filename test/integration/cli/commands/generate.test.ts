@@ -128,6 +128,12 @@ for (const command of ['generate TOPIC --template=FILE:click.json', 'import TOPI
   })
 }
 
+t.test('import does not serialize a key twice', async (t) => {
+  await samsa('import once FILE:rows.csv --key-field=id --key-subject=text')
+  await samsa('export once FILE:once.jsonl')
+  await t.rejects(samsa('import twice FILE:once.jsonl --key-subject=text'), /already serialized/)
+})
+
 t.test('a schema file without a registry gives the plain encoding', async (t) => {
   const expected = {
     'order.avsc': '020261',
