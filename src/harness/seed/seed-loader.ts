@@ -90,9 +90,10 @@ export class SeedLoader {
       [...metadata.topicsByName].map(([name, { partitions }]) => [name, partitions.size]),
     )
     const warnings: string[] = []
-    for (const seed of seeds) {
+    for (const [index, seed] of seeds.entries()) {
       const absent = {
         ...seed,
+        topics: withoutOverriddenConfigs(seed, seeds.slice(index + 1), counts),
         ...(seed.skipsExistingTopics && {
           topics: without(seed.topics, new Set(metadata.topicsByName.keys())),
         }),
@@ -408,6 +409,22 @@ async function listedRecords(
     )
   }
   return listed
+}
+
+/** Omits the configs of existing topics that a later seed sets too. Even briefly, a retention could delete records. */
+function withoutOverriddenConfigs(
+  { topics = {} }: Seed,
+  later: readonly LoadedSeed[],
+  existing: ReadonlyMap<string, unknown>,
+): Record<string, TopicSeed | null> {
+  const overriding = later.filter(({ skipsExistingTopics }) => !skipsExistingTopics)
+  return Object.fromEntries(
+    Object.entries(topics).map(([name, topic]) => {
+      if (topic?.configs === undefined || !existing.has(name)) return [name, topic]
+      const keys = overriding.flatMap((each) => Object.keys(each.topics?.[name]?.configs ?? {}))
+      return [name, { ...topic, configs: without(topic.configs, new Set(keys)) }]
+    }),
+  )
 }
 
 const without = <T>(

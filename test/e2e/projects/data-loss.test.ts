@@ -190,3 +190,26 @@ t.test('the retention of a seed from the command line stays', async (t) => {
     await machine.run('a', line)
   t.match((await machine.run('a', 'configs topic orders')).stdout, /retention.ms +3600000/)
 })
+
+t.test('a retention that a later seed overrides is never in effect', async (t) => {
+  const override = (rest = '') => ({
+    'a/samsa.config.override.yaml': `seed: { topics: { orders: { configs: { retention.ms: -1 } } }, ${rest} }`,
+  })
+  await using machine = new Machine(t, { [A]: project(KEEP, 'retention.ms: 1000'), ...override() })
+  await machine.run('a', 'up')
+  await writeOldRecords(machine, 10)
+  await machine.run('a', 'down')
+  machine.write(override('groups: { g: { offsets: { absent: 1 } } }'))
+  t.match(await machine.run('a', 'up'), { exitCode: 1, stderr: /absent/ })
+  machine.write(override())
+  t.strictSame((await machine.run('a', 'up')).stderr, '')
+  t.equal(await countRecords(machine), 2)
+})
+
+t.test('an interrupted --fresh has named the old data', async (t) => {
+  await using machine = new Machine(t, { [A]: project(KEEP) })
+  await machine.run('a', 'up')
+  const interruption = { INTERRUPT_AT: 'samsa-data', PARENT_SIGNAL: 'SIGINT' }
+  const { stdout } = await machine.run('a', 'up --fresh', interruption)
+  t.match(stdout, /the old data is in \S+samsa-data\.old-/)
+})

@@ -1,6 +1,7 @@
 import { resolve } from 'node:path'
 import { absolutePath, currentDirectory } from '../../../../env/disk/absolute-path.js'
 import { namedPathType } from '../../../../env/disk/host-files.js'
+import { onStopSignal } from '../../../../env/process/signals.js'
 import { profileIn } from '../../../../harness/options/profiles.js'
 import { overridePathOf } from '../../../../harness/project/override-path.js'
 import { listed } from '../../../../util/format.js'
@@ -62,7 +63,7 @@ export async function up(call: CommandContext, project: LocalProject): Promise<C
       const stated = isFresh ? describeRelease(running.state) : reasons
       report(describeStop(running.state, stated, start.data))
     }
-    return startOrRestore(start, request)
+    return startOrRestore(start, request, report)
   })
   if (oldData !== undefined) report(`the old data is in ${oldData}`)
   const file = state.project?.file
@@ -80,6 +81,7 @@ export async function up(call: CommandContext, project: LocalProject): Promise<C
 async function startOrRestore(
   start: CheckedStart,
   request: UpRequest,
+  report: (line: string) => void,
 ): Promise<{ readonly state: BrokerState; readonly oldData: string | undefined }> {
   const { data, args } = start
   const { isFresh, running, environment } = request
@@ -88,7 +90,11 @@ async function startOrRestore(
     if (isFresh) oldData = await setAside(data)
     // Clients of a running broker could write until it stopped.
     else recordUnconfirmed(data, await requireNoLoss(start, request))
-    const state = await launch(['start'], environment)
+    // A signal ends this process during the launch, without moving the data back.
+    const removeListener = onStopSignal(() => {
+      if (oldData !== undefined) report(`the old data is in ${oldData}`)
+    })
+    const state = await launch(['start'], environment).finally(removeListener)
     if (args.project?.file === undefined) markWithoutFile(data)
     return { state, oldData }
   } catch (error) {
