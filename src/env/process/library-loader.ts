@@ -1,8 +1,10 @@
-import { readFileSync } from 'node:fs'
+import crypto from 'node:crypto'
+import fs, { readFileSync } from 'node:fs'
 // webpack rewrites calls of `createRequire` if it is imported by name.
 import Module from 'node:module'
-import { basename, dirname, join } from 'node:path'
+import paths, { basename, dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import zlib from 'node:zlib'
 import { CompiledScript, compileCacheDirectory } from './compiled-script.js'
 import { globalThis as nodeGlobal } from './node-global.js'
 import { findSandboxContext } from './sandbox-context.js'
@@ -40,6 +42,21 @@ const canUseCache = (): boolean =>
     ? context !== undefined
     : !process.sourceMapsEnabled && !process.versions.bun && !process.versions.deno
 
+/** The modules that the compile cache uses. Unlike a chunk, this file gets them from the test runner's `require`. */
+const CACHE_MODULES = {
+  'node:crypto': crypto,
+  'node:fs': fs,
+  'node:path': paths,
+  'node:zlib': zlib,
+}
+
+/** Whether a sandboxed test spies on one of these modules. Reads no getters, because some emit warnings. */
+const hasSpies = (): boolean =>
+  isSandboxed &&
+  Object.values(CACHE_MODULES)
+    .flatMap((module) => Object.values(Object.getOwnPropertyDescriptors(module)))
+    .some(({ value }) => value?._isMockFunction)
+
 /** Runs each chunk once. The module cache cannot guarantee that, because `jest.resetModules()` clears it. */
 class ChunkLoader {
   readonly #modules = new Map<string, { exports: object }>()
@@ -64,7 +81,13 @@ class ChunkLoader {
   }
 
   saveCompileCache(): void {
-    this.#coreScript?.save()
+    if (!hasSpies()) this.#coreScript?.save()
+  }
+
+  /** Whether a sandboxed test mocks a module that the cache uses. The cache could fail, or disturb the test. */
+  #hasMocks(): boolean {
+    const isReplaced = ([id, module]: [string, object]) => module !== this.#requireBuiltin(id)
+    return isSandboxed && (Object.entries(CACHE_MODULES).some(isReplaced) || hasSpies())
   }
 
   /** Bypasses the test runner's `require`, on Node 20.16 and later. */
@@ -74,7 +97,7 @@ class ChunkLoader {
 
   /** Compiles a chunk without `require`, or returns undefined if that is unnecessary or impossible. */
   #compile(id: string): ChunkFactory | undefined {
-    const isCached = id === this.manifest.core && canUseCache()
+    const isCached = id === this.manifest.core && canUseCache() && !this.#hasMocks()
     const file = isCached || isSandboxed ? this.#read(id) : undefined
     if (file === undefined) return undefined
     // biome-ignore lint/security/noGlobalEval: Jest's `require` fails between tests, when a client can still use a feature for the first time.

@@ -89,6 +89,10 @@ t.test('Jest compiles the library itself if its context is unknown', async (t) =
   t.strictSame(readdirSync(env.XDG_CACHE_HOME), [])
 })
 
+t.test("the compile cache stays out of a Jest test's mocks", (t) =>
+  expectJest(t, { testMatch: ['**/mocks.spec.cjs'] }, 3),
+)
+
 t.test('Jest points to a broker that was not closed', (t) => {
   const spec = "test('leaks', async () => {\n  await require('samsa').startBroker()\n})"
   writeFileSync(join(project, 'leak.spec.cjs'), spec)
