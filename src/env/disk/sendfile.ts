@@ -117,7 +117,7 @@ export class Sendfile {
       fs.readSync(sockets[1], received)
       return received.equals(sent)
     } finally {
-      for (const socket of sockets) fs.closeSync(socket)
+      for (const socket of sockets) libc.close(socket)
     }
   }
 }

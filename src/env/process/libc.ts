@@ -7,6 +7,8 @@ export interface Libc {
   sendfile(socket: number, file: number, position: number, count: number): number
   /** Returns the descriptors of two connected, non-blocking Unix sockets, or undefined after an error. */
   socketPair(): readonly [number, number] | undefined
+  /** Closes a descriptor of {@link socketPair}. In a worker thread, `fs.close` warns that it has not opened it. */
+  close(descriptor: number): number
   /** Returns a buffer whose address is a multiple of its size. */
   alignedBuffer(bytes: number): Buffer
 }
@@ -41,6 +43,7 @@ function bind(ffi: Ffi): Libc {
   const { functions } = ffi.dlopen(null, {
     sendfile: { arguments: ['int32', 'int32', 'buffer', 'uint64'], return: 'int64' },
     socketpair: { arguments: ['int32', 'int32', 'int32', 'buffer'], return: 'int32' },
+    close: { arguments: ['int32'], return: 'int32' },
   })
   const offset = Buffer.alloc(8)
   return {
@@ -53,6 +56,7 @@ function bind(ffi: Ffi): Libc {
       if (functions.socketpair!(AF_UNIX, SOCKET_TYPE, 0, pair) !== 0) return undefined
       return [pair.readInt32LE(0), pair.readInt32LE(4)]
     },
+    close: (descriptor) => functions.close!(descriptor),
     alignedBuffer(bytes) {
       const memory = Buffer.allocUnsafeSlow(2 * bytes)
       const start = bytes - Number(ffi.getRawPointer(memory) % BigInt(bytes))

@@ -3,6 +3,7 @@ import { once } from 'node:events'
 import fs, { mkdtempSync, readdirSync, rmSync, statfsSync } from 'node:fs'
 import net from 'node:net'
 import { tmpdir } from 'node:os'
+import { Worker } from 'node:worker_threads'
 import t, { type Test } from 'tap'
 import { type Chunk, DiskError, type FileRegion } from '../../../../src/env/disk/disk.js'
 import { NodeDisk } from '../../../../src/env/disk/node-disk.js'
@@ -189,6 +190,17 @@ t.test('a segment that another program has shortened gets no region', withRegion
     undefined,
   )
   await t.rejects(async () => log.read(0, MEGABYTE, 5, true), { code: ErrorCode.CORRUPT_MESSAGE })
+})
+
+t.test('the probe causes no warning in a worker thread', withSendfile, async (t) => {
+  const diskUrl = new URL('../../../../src/env/disk/node-disk.js', import.meta.url)
+  const script = `process.on('warning', (warning) => { throw warning })
+    import(${JSON.stringify(diskUrl)}).then(({ NodeDisk }) => {
+      const file = new NodeDisk().open(require('node:worker_threads').workerData, { create: true })
+      file.regions.prepareTruncation(1, () => file.close())
+    })`
+  const worker = new Worker(script, { eval: true, workerData: `${temporaryDirectory(t)}/a.log` })
+  t.strictSame(await once(worker, 'exit'), [0])
 })
 
 /** Returns a region after the probe of its file system has enabled sendfile. */
