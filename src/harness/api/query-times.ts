@@ -3,11 +3,13 @@ import type { NumericQuery } from '../../observe/inspect/topic-records.js'
 import { timestampMs } from '../../record-io/values/timestamp.js'
 
 /** Converts the times of a query to milliseconds. @throws TypeError if one is invalid */
-export const withNumericTimes = <Q extends RecordQuery>(query: Q): Q & NumericQuery => ({
-  ...query,
-  fromTime: parse('fromTime', query.fromTime),
-  untilTime: parse('untilTime', query.untilTime),
-})
+export function withNumericTimes<Q extends RecordQuery>(query: Q): Q & NumericQuery {
+  const fromTime = parse('fromTime', query.fromTime)
+  const untilTime = parse('untilTime', query.untilTime)
+  // A copy would lack inherited fields, such as the getters of a class.
+  if (fromTime === undefined && untilTime === undefined) return query as Q & NumericQuery
+  return { ...query, fromTime, untilTime }
+}
 
 function parse(name: string, time: RecordQuery['fromTime']): number | undefined {
   if (time === undefined) return undefined

@@ -74,6 +74,13 @@ t.test('the pages of the control API keep the late records', async (t) => {
   t.strictSame(valuesOf((await json(`${path}&from=${next[0].from}`)).records), ['m5'])
 })
 
+t.test('a query without times can inherit its fields', async (t) => {
+  const { broker } = await start(t)
+  const query = Object.create({ partition: 0, max: 1 })
+  t.equal((await broker.topic('t').records(query)).length, 1)
+  t.equal(await broker.topic('t').count(query), 1)
+})
+
 t.test('an invalid time is an error', async (t) => {
   const { broker, request } = await start(t)
   const message = /^untilTime must be an ISO 8601 date/
