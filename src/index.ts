@@ -103,6 +103,7 @@ export type {
   ClusterOptions,
   JournalOptions,
 } from './harness/options/start-options.js'
+export type { GenerateSeed } from './harness/seed/generate-seed.js'
 export type { SchemaSeed, SubjectSeed } from './harness/seed/schema-seed.js'
 export type {
   GroupSeed,

@@ -34,8 +34,12 @@ export function checkClusterOptions(options: ClusterOptions): void {
 export function optionWarnings(options: StartOptions): readonly string[] {
   const { controlPort, consolePort } = options
   const plain = withIntegerLimits(options)
+  // The start rejects an unknown profile name.
+  const names = OPTION_NAMES.filter(
+    (name) => name !== 'profile' || typeof plain.profile !== 'string',
+  )
   return [
-    ...OPTION_NAMES.map((name) => schemaError(plain, name)),
+    ...names.map((name) => schemaError(plain, name)),
     // The control port satisfies a request for any free port, or for itself.
     consolePort === 0 || consolePort === controlPort
       ? undefined
