@@ -1,6 +1,8 @@
 import { lineChunks, splitLines } from '../../util/text.js'
 import { inputBytes } from './terminal.js'
 
+const LINE_FEED = 0x0a
+const CARRIAGE_RETURN = 0x0d
 /** The default `socket.request.max.bytes`, which no record can exceed. */
 const MAX_LINE_BYTES = 100 * 1024 * 1024
 
@@ -22,7 +24,13 @@ export async function* inputLines(
   }
 }
 
-/** Yields strings with one character per byte. */
+/** Yields strings with one character per byte. A final CR becomes CRLF, so that its line does not wait. */
 async function* byteStrings(input: AsyncIterable<Buffer>): AsyncGenerator<string> {
-  for await (const chunk of input) yield chunk.toString('latin1')
+  let endsWithCr = false
+  for await (const chunk of input) {
+    if (chunk.length === 0) continue
+    const text = chunk.toString('latin1', endsWithCr && chunk[0] === LINE_FEED ? 1 : 0)
+    endsWithCr = chunk.at(-1) === CARRIAGE_RETURN
+    yield endsWithCr ? `${text}\n` : text
+  }
 }

@@ -26,3 +26,15 @@ t.test('an endless line is rejected', async (t) => {
   await t.rejects(linesOf(chunks, 100), /line 2 exceeds the limit of 100 /)
   t.equal((await linesOf(chunks, 101)).length, 2)
 })
+
+t.test('a line that ends with CR does not wait for more input', async (t) => {
+  const events: string[] = []
+  async function* input(): AsyncGenerator<Buffer> {
+    for (const text of ['a\r', 'b\r', '', '\n', '\nc\r']) {
+      yield Buffer.from(text)
+      events.push('read')
+    }
+  }
+  for await (const lines of inputLines(input())) events.push(...lines.map(String))
+  t.strictSame(events, ['a', 'read', 'b', 'read', 'read', 'read', '', 'c', 'read'])
+})
