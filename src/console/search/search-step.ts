@@ -131,7 +131,7 @@ async function readPage(
     max: PAGE_ROWS,
   })
   const page = await messagePage(context.brokers(), systemClock, query, previewRows(topic, filter))
-  const { before, after, starts, untested } = page
+  const { before, after, starts, untested, warnings = [] } = page
   const available = partitions.filter((each) => each in starts)
   const offline = partitions.filter((each) => !(each in starts))
   const unfinished = available.filter((each) => before[each]! > starts[each]!)
@@ -140,7 +140,7 @@ async function readPage(
     rows: await decodedRows(context, topic, page.rows, MAX_PREVIEW_BYTES),
     scanned: available.reduce((sum, each) => sum + after[each]! - before[each]!, 0),
     next: unfinished.length === 0 ? [] : [{ ...cursor, partitions: unfinished, offsets: before }],
-    failures: offline.map((each) => noLeaderError(topic, each).message),
+    failures: [...offline.map((each) => noLeaderError(topic, each).message), ...warnings],
     ...(untested && { untested }),
     lookups: query.mismatches.lookups,
     mismatch: isKeyLookup(filter) ? undefined : mismatchOf(query.mismatches),

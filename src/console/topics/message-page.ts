@@ -65,6 +65,8 @@ export interface MessagePage<R extends Row = MatchedRow> {
   readonly looked: { readonly records: number; readonly bytes: number }
   /** The records within the page's boundaries that the filter could not test, if any. */
   readonly untested?: UntestedRecords
+  /** Names the partitions in which records could not be read, if any. */
+  readonly warnings?: readonly string[]
   /** For each path in the filter, whether any tested record had the field. */
   readonly lookups?: readonly (readonly [path: string, isFound: boolean])[]
 }
@@ -137,6 +139,7 @@ export async function messagePage<R extends Row>(
   const sum = (count: (part: PartitionScan<R>) => number) =>
     parts.reduce((all, each) => all + count(each), 0)
   const untested = parts.flatMap((part) => part.untested)
+  const warnings = readers.flatMap(({ warning }) => warning ?? [])
   return {
     rows: taken.map(({ row }) => row()),
     before: query.direction === 'after' ? from : to,
@@ -145,6 +148,7 @@ export async function messagePage<R extends Row>(
     ends: Object.fromEntries(readers.map(({ partition, bounds }) => [partition, bounds.end])),
     looked: { records: sum((part) => part.records), bytes: sum((part) => part.bytes) },
     ...(untested.length > 0 && { untested: summarizeUntested(untested) }),
+    ...(warnings.length > 0 && { warnings }),
   }
 }
 

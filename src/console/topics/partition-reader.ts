@@ -51,11 +51,6 @@ export interface ReadPart {
   readonly bytes: number
 }
 
-const skipOldFormat: OnDamage = (damage) => {
-  if (damage.kind === 'old format') return 'skip'
-  throw damageError(damage)
-}
-
 /** Resumes concurrent readers in turn, one per event-loop iteration, so that their slices do not add up. */
 export class ReaderQueue {
   #last: Promise<void> = Promise.resolve()
@@ -68,6 +63,8 @@ export class ReaderQueue {
 
 /** Reads a partition as stored, including control records and uncommitted or aborted records. */
 export class PartitionReader {
+  /** Set when a read has skipped records. */
+  warning: string | undefined
   #markers: Promise<readonly Marker[]> | undefined
   #sliceEndMs = monotonicMs() + SLICE_MS
 
@@ -138,6 +135,11 @@ export class PartitionReader {
   /** Yields each batch from `from` to `to`. Only `read_committed` reveals aborted transactions. */
   async *#batches(from: number, to: number): AsyncGenerator<FetchedBatch> {
     const { topic, partition } = this
+    const skipOldFormat: OnDamage = (damage) => {
+      if (damage.kind !== 'old format') throw damageError(damage)
+      this.warning = `Skipped the records of ${topic}-${partition} that have a format from before Kafka 0.11, which samsa cannot read`
+      return 'skip'
+    }
     let offset = from
     for (const isolation of ['read_committed', 'read_uncommitted'] as const) {
       const end = isolation === 'read_committed' ? Math.min(to, this.bounds.stable) : to

@@ -85,12 +85,14 @@ export async function selectForResend(
   let uncommitted = 0
   let late = 0
   let untested = NO_UNTESTED
+  const pageWarnings = new Set<string>()
   for (;;) {
     const page = await messagePage(context.brokers(), systemClock, { ...query, at, starts }, rowOf)
     if (signal.aborted) throw badRequest('The request was cancelled')
     requireLeaders(query, page)
     limits ??= page.ends
     untested = mergeUntested(untested, page.untested)
+    for (const warning of page.warnings ?? []) pageWarnings.add(warning)
     const endOf = (partition: number): number =>
       Math.min(limits?.[partition] ?? 0, page.ends[partition]!)
     for (const { partition, offset, record, transaction } of page.rows) {
@@ -104,7 +106,7 @@ export async function selectForResend(
     }
     if (partitions.every((each) => page.after[each]! >= endOf(each))) {
       const { count, origins } = records
-      const warnings = untestedWarnings(untested, 'console')
+      const warnings = [...pageWarnings, ...untestedWarnings(untested, 'console')]
       return { records, preview: { count, uncommitted, late, origins, until: limits, warnings } }
     }
     at = { offsets: page.after }

@@ -293,7 +293,7 @@ const recordRoutes = (): readonly Route<ConsoleContext>[] => [
       requireHeapForExport(query.topic, records)
       const exported = await new WorkBudget(MAX_ROWS).map(records, exportedLine)
       const lines = await exportText(exported, collector, partitionCount)
-      const { warnings } = collector
+      const warnings = [...collector.warnings, ...(page.warnings ?? [])]
       if (all.some(({ transaction }) => transaction === 'open')) warnings.push(OPEN_WARNING)
       const late = records.filter(({ record }) => !isInRange(body.times ?? {}, record.timestamp))
       return {

@@ -36,6 +36,7 @@ export class MessageWindow {
   #isFilling = false
   #generation = 0
   #untested = NO_UNTESTED
+  readonly #pageWarnings = new Set<string>()
   readonly #lookups = new Map<string, boolean>()
 
   constructor(
@@ -83,7 +84,7 @@ export class MessageWindow {
   }
 
   get warnings(): readonly string[] {
-    return untestedWarnings(this.#untested, 'console')
+    return [...this.#pageWarnings, ...untestedWarnings(this.#untested, 'console')]
   }
 
   rowAt(index: number): MatchedRow | undefined {
@@ -217,7 +218,8 @@ export class MessageWindow {
     }
   }
 
-  #updateSummary({ starts, ends, untested, lookups = [] }: MessagePage): void {
+  #updateSummary({ starts, ends, untested, warnings = [], lookups = [] }: MessagePage): void {
+    for (const warning of warnings) this.#pageWarnings.add(warning)
     this.#untested = mergeUntested(this.#untested, untested)
     for (const [path, isFound] of lookups) {
       if (!this.#lookups.get(path)) this.#lookups.set(path, isFound)

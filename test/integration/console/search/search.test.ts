@@ -1,10 +1,14 @@
 import t, { type Test } from 'tap'
 import type { GroupsResponse, SearchedTopics } from '../../../../src/console/search/routes.js'
 import { type SearchPage, searchStep } from '../../../../src/console/search/search-step.js'
+import { queryOf } from '../../../../src/console/topics/page-query.js'
+import { selectForResend } from '../../../../src/console/topics/resend.js'
 import { recordId, SearchResults } from '../../../../src/console/web/search/search-results.js'
 import { silentLogger } from '../../../../src/env/logger.js'
 import { type Random, seededRandom } from '../../../../src/env/random.js'
 import { type BrokerOptions, startBroker, startCluster } from '../../../../src/index.js'
+import { writeMessageSet } from '../../../../src/protocol/records/legacy/message-set.js'
+import type { FetchRequest, FetchResponse } from '../../../../src/protocol/schema/fetch.js'
 import type { Condition } from '../../../../src/record-io/display/record-filter.js'
 import { assertMatch } from '../../../support/assert-match.js'
 import { startKafka } from '../../../support/client/kafka-fixture.js'
@@ -167,4 +171,39 @@ t.test('searches the partitions that have a leader, and reports the others', asy
   const results = await new SearchClient(cluster.controlUrl!).search(HIT)
   t.equal(results.rows.length, 1)
   assertMatch(t, results.warnings, [{ topic: 'a', message: /a-\d currently has no leader/ }])
+})
+
+t.test('reports the records in a format from before Kafka 0.11', async (t) => {
+  const { broker, kafka } = await startKafka(t, { seed: { topics: { a: {} } } })
+  for (const value of ['old', 'old', 'hit']) await broker.topic('a').produce(value)
+  // Only Apache Kafka can have such records.
+  const old = [0, 1].map((offset) => ({ offset, timestamp: 0, key: null, value: null }))
+  const messageSet = writeMessageSet({ magic: 1, compression: 0, timestampType: 0 }, old)
+  const { brokers } = kafka
+  const leaderOf = brokers.leader.bind(brokers)
+  brokers.leader = (...route) => ({
+    send: async (...request) => {
+      const response = await leaderOf(...route).send(...request)
+      const isOld =
+        request[0].name === 'FetchRequest' &&
+        (request[3] as FetchRequest).topics[0]!.partitions[0]!.fetchOffset < old.length
+      const fetched = isOld && (response as FetchResponse).responses[0]!.partitions[0]
+      if (fetched) Object.assign(fetched, { records: messageSet })
+      return response
+    },
+  })
+  const schemas = () => Promise.reject(new Error('No record has a schema'))
+  const context = { brokers: () => brokers, schemas, logger: silentLogger }
+  const { signal } = new AbortController()
+  const results = new SearchResults({ topics: ['a'], omitted: [] }, 0)
+  results.add(await searchStep(context, results.nextCursors, { conditions: [HIT] }, signal))
+  t.strictSame([results.rows.length, results.failedTopics], [1, 1])
+  assertMatch(t, results.warnings, [{ topic: 'a', message: /a-0 .*before Kafka 0.11/ }])
+
+  const previewAt = async (offset: number) => {
+    const query = await queryOf(context, 'a', { at: { offset }, direction: 'after' })
+    return (await selectForResend(context as never, query, undefined, signal)).preview
+  }
+  assertMatch(t, await previewAt(0), { count: 1, warnings: [/before Kafka 0.11/] })
+  t.strictSame((await previewAt(2)).warnings, [])
 })
