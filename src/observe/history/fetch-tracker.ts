@@ -125,7 +125,7 @@ export class FetchTracker {
   }
 
   #keyOf({ topic, topicId }: { readonly topic: string; readonly topicId: string }): string {
-    return this.usesTopicIds ? topicId : topic
+    return this.usesTopicIds ? topicId : topic || topicId
   }
 
   #readOf(position: FetchPosition): ReadHistory {

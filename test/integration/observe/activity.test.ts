@@ -5,6 +5,7 @@ import type { TestParts } from '../../../src/harness/test-brokers.js'
 import { type BrokerOptions, startBroker } from '../../../src/index.js'
 import { DEFAULT_TRACKING } from '../../../src/observe/history/fetch-tracker.js'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
+import { ZERO_UUID } from '../../../src/protocol/codec/field.js'
 import { encodeVersioned } from '../../../src/protocol/consumer-protocol.js'
 import { ConsumerProtocolSubscription } from '../../../src/protocol/schema/consumer-protocol.js'
 import { assertMatch } from '../../support/assert-match.js'
@@ -150,6 +151,32 @@ t.test('a consumer without a group has its own note, sentence and row', async (t
   reader.close()
   await broker.topic('orders').produce(...messages)
   await says('kafkajs', /after 3 records; 3 records were written after its last completed fetch$/)
+})
+
+t.test('a topic with only a transaction marker has no records', async (t) => {
+  const { broker, kafka, consume, connect, says, hints } = await setUp(t)
+  const producer = kafka('writer').producer({ transactionalId: 'writer' })
+  await producer.connect()
+  t.teardown(() => producer.disconnect())
+  const transaction = await producer.transaction()
+  await transaction.send({ topic: 'orders', messages: [{ value: 'd' }] })
+  await transaction.commit()
+  await until(async () => (await broker.topic('orders').count()) === 4)
+  await connect('writer').send(ApiKey.DeleteRecords, 1, {
+    topics: [{ name: 'orders', partitions: [{ partitionIndex: 0, offset: 4 }] }],
+    timeoutMs: 10_000,
+  })
+  await consume('typo', 'ordres')
+  await says('typo', 'received 0 records from ordres: the topic has no records')
+  t.match(await hints(), /has fetched: wide\./)
+  const { problems, notes } = await diagnoseLater(broker)
+  t.notOk([...problems, ...notes].some(({ rule }) => rule === 'misspelled-topic'))
+})
+
+t.test('a sentence names the zero topic id', async (t) => {
+  const { connect, says } = await setUp(t)
+  await connect('zero').send(ApiKey.Fetch, 16, fetchBody(16, { topicId: ZERO_UUID }, [{}]))
+  await says('zero', /^received 0 records from A{22}: /)
 })
 
 t.test('a sentence shows a wrong topic, partition or offset', async (t) => {
