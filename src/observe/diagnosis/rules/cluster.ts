@@ -44,7 +44,7 @@ export const CLUSTER_RULES = {
     tone: 'info',
     title: 'Broker differs from its project file',
     cause:
-      'A file was edited after the start, or the data directory has edited, expired or incomplete seed data.',
+      'A file was edited after the start, the broker runs another release, or the data directory has edited, expired or incomplete seed data.',
     remedy:
       '`samsa up` applies edited files. `samsa up --fresh` also renames the data directory, and loads the seed again.',
   },
