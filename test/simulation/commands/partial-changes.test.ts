@@ -109,12 +109,10 @@ t.test('groups commit warns about an offset that a partition does not have', (t)
   }),
 )
 
-t.test('several topics are checked before any is created or deleted', (t) =>
+t.test('several topics are checked before any is created, and a failure states the changes', (t) =>
   CommandCluster.run(1, async (cluster) => {
     await createTopic(cluster)
-    t.match((await run(cluster, 'topics create a t')).stderr, /exists.*\(no topic was created\)/)
     t.match((await run(cluster, 'topics create a b!')).stderr, /\(no topic was created\)/)
-    t.match((await run(cluster, 'topics delete t x')).stderr, /\(no topic was deleted\)/)
     t.strictSame(await topicNames(cluster), ['t'])
     fail(cluster, 'CreateTopics', 2, 'POLICY_VIOLATION')
     const created = await run(cluster, 'topics create a b c')
@@ -123,6 +121,22 @@ t.test('several topics are checked before any is created or deleted', (t) =>
     fail(cluster, 'DeleteTopics', 2, 'REQUEST_TIMED_OUT')
     const deleted = await run(cluster, 'topics delete a t')
     t.match(deleted.stderr, /\(deleted: a; possibly deleted: t\)/)
+  }),
+)
+
+t.test('an existing or missing topic does not prevent the changes before it', (t) =>
+  CommandCluster.run(1, async (cluster) => {
+    await createTopic(cluster)
+    t.match(await run(cluster, 'topics create a t'), {
+      exitCode: 1,
+      stderr: /exists.*\(created: a; not created: t\)/,
+    })
+    t.strictSame(await topicNames(cluster), ['a', 't'])
+    t.match(await run(cluster, 'topics delete a x'), {
+      exitCode: 1,
+      stderr: /\(deleted: a; not deleted: x\)/,
+    })
+    t.strictSame(await topicNames(cluster), ['t'])
   }),
 )
 

@@ -1,12 +1,12 @@
 import { applyInOrder, withFailureNote } from '../../../admin/changes.js'
 import { byName, describeConfigs } from '../../../admin/configs.js'
-import { knownTopic } from '../../../client/metadata.js'
 import type { Of } from '../../../http/schema.js'
 import { ConfigResourceType } from '../../../metadata/config/resource.js'
 import { requireTopicName } from '../../../metadata/topic-name.js'
 import { KafkaOperations } from '../../../operations/kafka-operations.js'
 import type { Topic } from '../../../operations/models.js'
 import type { Operations, TopicToCreate } from '../../../operations/operations.js'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
 import { counted } from '../../../util/format.js'
 import type { CommandContext, CommandForm, CommandOutput } from '../../context/command.js'
 import type { OptionSyntax } from '../../parsing/parser.js'
@@ -81,7 +81,7 @@ export const topicCommands: readonly CommandForm[] = [
     },
     aliases: { ...SET_ALIASES, '--replication-factor': '--replicas' },
     hints: { '--if-not-exists': 'samsa tool kafka-topics --create has this option' },
-    run: (call) => forEachTopic(call, 'created', checkCreation, createTopic),
+    run: (call) => forEachTopic(call, 'created', createTopic, checkCreation),
   },
   {
     words: 'topics alter',
@@ -144,7 +144,7 @@ export const topicCommands: readonly CommandForm[] = [
     args: ['TOPIC...'],
     help: 'Delete topics',
     aliases: TOPIC_ALIASES,
-    run: (call) => forEachTopic(call, 'deleted', checkDeletion, deleteTopic),
+    run: (call) => forEachTopic(call, 'deleted', deleteTopic),
   },
 ]
 
@@ -152,8 +152,8 @@ export const topicCommands: readonly CommandForm[] = [
 async function forEachTopic(
   call: CommandContext,
   verb: string,
-  check: (call: CommandContext, name: string) => Promise<void>,
   change: (call: CommandContext, name: string) => Promise<CommandOutput>,
+  check: (call: CommandContext, name: string) => Promise<void> = async () => {},
 ): Promise<CommandOutput> {
   if (call.args.length === 1) return change(call, call.args[0]!)
   const number = call.args.slice(1).find(isUnsignedInteger)
@@ -215,20 +215,17 @@ function topicToCreate(call: CommandContext, name: string): TopicToCreate {
 const creatorOf = (call: CommandContext): Promise<Operations> =>
   call.has('replicas') ? call.kafka() : call.operations()
 
+/** Accepts a topic that exists, because a script that ignores this error relies on the topics before it. */
 async function checkCreation(call: CommandContext, name: string): Promise<void> {
   const topic = topicToCreate(call, name)
   const operations = await creatorOf(call)
-  if (operations instanceof KafkaOperations) return operations.validateTopic(topic)
   // The topics differ only in their names, so any other error affects the first one.
-  requireTopicName(name)
-  const { topics } = await operations.topics()
-  if (topics.some((each) => each.name === name)) throw new Error(`topic ${name} already exists`)
-}
-
-async function checkDeletion(call: CommandContext, name: string): Promise<void> {
-  const operations = await call.operations()
-  if (operations instanceof KafkaOperations) await knownTopic(operations.brokers, name)
-  else await operations.topic(name)
+  if (!(operations instanceof KafkaOperations)) return requireTopicName(name)
+  try {
+    await operations.validateTopic(topic)
+  } catch (error) {
+    if (!(error instanceof KafkaError && error.code === ErrorCode.TOPIC_ALREADY_EXISTS)) throw error
+  }
 }
 
 async function createTopic(call: CommandContext, name: string): Promise<CommandOutput> {
