@@ -89,11 +89,14 @@ export function printWarning(message: string): void {
 
 /** Prints a line to stderr. */
 export function printStderr(line: string): void {
-  process.stderr.write(`${line}\n`)
+  writeStderr(`${line}\n`)
 }
 
+/** A failed write to stderr cannot be reported, and must not replace the command's exit status. */
+const stderr = once(() => process.stderr.on('error', () => {}))
+
 export function writeStderr(text: string): void {
-  process.stderr.write(text)
+  stderr().write(text)
 }
 
 export function isStdinTerminal(): boolean {

@@ -32,6 +32,8 @@ t.test(
     t.match(short, { exitCode: 1, stderr: /stdout: EFBIG.*incomplete/ })
     t.equal(statSync(join(directory, 'file')).size, 1024)
 
+    t.equal((await run('topics --unknown', '"$@" 2> /dev/full')).exitCode, 2)
+
     for (const line of ['export t', 'consume t -g g']) {
       t.strictSame(await run(line, '"$@" | head -n 1'), { exitCode: 0, stderr: '' }, line)
     }
