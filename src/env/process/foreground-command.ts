@@ -8,7 +8,7 @@ import type { Clock } from '../time/clock.js'
 import { endLeftovers } from './leftover-processes.js'
 import { type ProcessTreeOptions, shellLine, startWindowsWatchdog } from './process-tree.js'
 import { SignalRelay } from './signal-relay.js'
-import { type ExitStatus, ignoresHangup } from './signals.js'
+import { childIgnoresHangup, type ExitStatus } from './signals.js'
 
 const IS_WINDOWS = process.platform === 'win32'
 /** Identifies the descendants of one command. */
@@ -119,15 +119,16 @@ function spawnProgram(
  * program that cannot run gets samsa's own error.
  */
 function needsNohup(program: string, env: NodeJS.ProcessEnv): boolean {
-  if (process.platform !== 'linux' || !ignoresHangup()) return false
+  if (process.platform !== 'linux' || !childIgnoresHangup()) return false
   return isRunnable(program, env) && isRunnable('nohup', env)
 }
 
 function isRunnable(program: string, { PATH = '' }: NodeJS.ProcessEnv): boolean {
   const directories = program.includes('/') ? ['.'] : PATH.split(delimiter)
   return directories.some((directory) => {
-    const path = resolve(directory, program)
     try {
+      // This throws for a relative path if the working directory was deleted.
+      const path = resolve(directory, program)
       fs.accessSync(path, fs.constants.X_OK)
       return fs.statSync(path).isFile()
     } catch {

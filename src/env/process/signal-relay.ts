@@ -2,14 +2,14 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import type { Clock } from '../time/clock.js'
 import { signalGroup } from './process-tree.js'
 import { HAS_SIGNALS } from './processes.js'
-import { ignoresHangup, RELAYED_SIGNALS, relaySignals, SAME_SIGNAL_MS } from './signals.js'
+import { childIgnoresHangup, RELAYED_SIGNALS, relaySignals, SAME_SIGNAL_MS } from './signals.js'
 
 /** The probe's exit code is this number plus the index of its signal in `RELAYED_SIGNALS`. */
 const FIRST_EXIT_CODE = 100
 
 function probeScript(): string {
   const traps = RELAYED_SIGNALS.map((signal, i) => {
-    const action = signal === 'SIGHUP' && ignoresHangup() ? '' : `exit ${FIRST_EXIT_CODE + i}`
+    const action = signal === 'SIGHUP' && childIgnoresHangup() ? '' : `exit ${FIRST_EXIT_CODE + i}`
     return `trap '${action}' ${signal.slice('SIG'.length)}`
   })
   return [...traps, 'while read -r _; do echo; done'].join('; ')

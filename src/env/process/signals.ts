@@ -5,10 +5,11 @@
 //   again, whatever the result of the command was. Only a server exits with a code.
 // - A second stop signal ends the process immediately.
 // - Node resets the dispositions that it inherits, so it cannot detect nohup. SIGHUP is ignored wherever nohup may
-//   be in effect, which is without a terminal.
+//   be in effect, which is without a terminal. For the command of `samsa exec`, the session must also have a terminal
+//   that can close.
 
 import { spawnSync } from 'node:child_process'
-import { closeSync } from 'node:fs'
+import { closeSync, constants as fileConstants, openSync } from 'node:fs'
 import { constants } from 'node:os'
 import { isatty } from 'node:tty'
 import type { Logger } from '../logger.js'
@@ -45,6 +46,8 @@ let onSlowStop = (): void => {}
 let isServer = false
 /** The standard streams that were terminals at the start. One that has closed is no longer recognized. */
 let terminals: readonly number[] = []
+/** Whether the session had a controlling terminal when a child was first started. */
+let hasSessionTerminal: boolean | undefined
 /** The signal that has interrupted this process. */
 let stopSignal: NodeJS.Signals | undefined
 /** The time of that signal, or of the last one that was relayed. */
@@ -64,10 +67,28 @@ export function installSignalPolicy(notifySlowStop: () => void): void {
 }
 
 /** Tests whether SIGHUP is ignored. A server whose output is redirected outlives the terminal of its input. */
-export function ignoresHangup(): boolean {
+function ignoresHangup(): boolean {
   // The nohup of macOS does not redirect the input.
   const checksInput = !isServer && process.platform === 'linux'
   return !terminals.some((descriptor) => descriptor !== STDIN || checksInput)
+}
+
+/**
+ * Tests whether SIGHUP is ignored on behalf of a child process. In a session without a terminal, such as a CI job,
+ * the signal is never a hangup, and the child's tests may depend on it.
+ */
+export function childIgnoresHangup(): boolean {
+  hasSessionTerminal ??= hasControllingTerminal()
+  return hasSessionTerminal && ignoresHangup()
+}
+
+function hasControllingTerminal(): boolean {
+  try {
+    closeSync(openSync('/dev/tty', fileConstants.O_RDONLY | fileConstants.O_NONBLOCK))
+    return true
+  } catch {
+    return false
+  }
 }
 
 /**
@@ -128,7 +149,7 @@ function handle(signals: readonly NodeJS.Signals[]): void {
 }
 
 function receive(signal: NodeJS.Signals): void {
-  if (signal === 'SIGHUP' && ignoresHangup()) return
+  if (signal === 'SIGHUP' && (relay ? childIgnoresHangup() : ignoresHangup())) return
   const isStop = STOP_SIGNALS.includes(signal)
   if (relay !== undefined) {
     if (isStop) stopMs = monotonicMs()

@@ -252,6 +252,18 @@ t.test(
   },
 )
 
+t.test(
+  'the command runs in a deleted directory with a relative PATH entry',
+  skipUnlessLinux("needs util-linux's script"),
+  async (t) => {
+    // With redirected streams in a terminal's session, samsa searches the PATH for nohup.
+    const script = `rmdir "$PWD"; PATH=bin:$PATH ${SAMSA} exec -- sh -c 'exit 3' </dev/null >/dev/null 2>&1`
+    const cwd = join(temporaryDirectory(t), 'deleted')
+    mkdirSync(cwd)
+    t.match(await run('script', ['-qec', script, '/dev/null'], { cwd }), { code: 3 })
+  },
+)
+
 t.test('the command has the terminal', skipUnlessLinux("needs util-linux's script"), async (t) => {
   const command = `${SAMSA} exec -- sh -ec 'test -t 0; test -t 1; read word < /dev/tty; echo got $word'`
   const result = await run('script', ['-qec', command, '/dev/null'], { cwd: empty, input: 'tea\n' })

@@ -17,8 +17,15 @@ const FORMER_FAULTS: [Situation, string][] = [
   [{ ...once, signal: 'SIGINT', target: 'terminal' }, 'timeout'],
   [{ ...once, signal: 'SIGINT', target: 'terminal' }, 'parent'],
   [{ ...once, signal: 'SIGHUP', target: 'group', caller: 'nohup' }, 'plain'],
+  [{ ...once, signal: 'SIGHUP', target: 'terminal', caller: 'nohup' }, 'plain'],
+  [{ ...once, signal: 'SIGHUP', target: 'group', caller: 'direct', hasTerminal: false }, 'plain'],
+  [{ ...once, signal: 'SIGHUP', target: 'process', caller: 'direct', hasTerminal: false }, 'code'],
   [{ ...once, signal: 'SIGHUP', target: 'terminal', caller: 'timeout' }, 'code'],
 ]
+
+/** Without a terminal in the session, the command gets SIGHUP even under nohup. */
+const isHangupIgnoredByExec = (situation: Situation) =>
+  situation.hasTerminal && isHangupIgnored(situation)
 
 t.setTimeout(ciOrSoak(300_000, 3_600_000))
 
@@ -37,15 +44,12 @@ for (const [situation, mode] of [...FORMER_FAULTS, ...cases(MODES)]) {
     // Under a script, timeout itself would not get Ctrl-C. The reference is therefore the program without it.
     const program = [...python('program.py'), mode === 'timeout' ? 'cleanup' : mode]
     const command = mode === 'timeout' ? ['timeout', '300', ...program] : program
-    const expected = await observe(
-      t,
-      situation,
-      isHangupIgnored(situation) ? ['nohup', ...program] : program,
-    )
+    const launcher = isHangupIgnoredByExec(situation) ? ['nohup'] : ['env', '--default-signal=HUP']
+    const expected = await observe(t, situation, [...launcher, ...program])
     const actual = await observe(t, situation, [...SAMSA, 'exec', '--', ...command])
     // A signal to the parent alone would leave its child running without a broker.
     const isOrphaned = mode === 'parent' && expected.events.includes('finished')
-    if (isOrphaned && actual.events.includes('SIGTERM') && !isHangupIgnored(situation)) {
+    if (isOrphaned && actual.events.includes('SIGTERM') && !isHangupIgnoredByExec(situation)) {
       expected.events = ['ready', 'SIGTERM', 'cleaned up']
     }
     // These programs repeat a signal, and the kernel may merge the copies.
