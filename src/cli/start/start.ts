@@ -204,7 +204,9 @@ function startupLines(
   { json, container, projectNote }: StartArguments,
   started: StartResult,
 ): readonly string[] {
-  if (json) return [readyLine(started, process.pid)]
+  // The parent of a multi-process cluster reports the advertised addresses of its nodes.
+  const { testBrokers, ...node } = started
+  if (json) return [readyLine(NODE_VARIABLE in process.env ? node : started, process.pid)]
   const place = isStdoutTerminal() ? 'foreground' : undefined
   const lines = welcome({ ...started, projectNote }, process.env, place)
   return container ? [...lines, ...startedLines(started.nodeId)] : lines

@@ -98,3 +98,10 @@ t.test('with --processes, a broker that fails to start stops the others', async 
   t.match(failed.stderr, containing(`samsa: cannot listen on localhost:${port}`))
   t.match(failed.stderr, /samsa: broker 0 failed to start/)
 })
+
+t.test('with --processes, the addresses of test brokers are the advertised ones', async (t) => {
+  const args = 'start --brokers 1 --processes --memory --port 0 --as-version 3.9'.split(' ')
+  const cluster = new Samsa(t, temporaryDirectory(t), args)
+  await cluster.ready()
+  t.match(cluster.stdout, /^samsa is ready at localhost:/)
+})
