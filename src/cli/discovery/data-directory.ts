@@ -28,15 +28,15 @@ export interface ProjectMarker {
 /** Returns undefined if no project has used the directory. */
 export function readMarker(data: string): ProjectMarker | undefined {
   const has = (name: string): boolean => namedPathType(join(data, name)) !== undefined
-  if (!has(PROJECT_MARKER_FILE)) {
-    // Release 0.7.0 wrote no marker, and wrote a .gitignore only with a project file.
-    const isManaged =
-      has('.gitignore') && (has(SEED_RECORD_FILE) || has(`broker-0/${SEED_RECORD_FILE}`))
-    return isManaged ? { file: 'samsa.config.yaml' } : undefined
-  }
+  const read = (name: string) => new NodeDisk().readFile(join(data, name))?.toString('utf8')
   try {
-    const text = new NodeDisk().readFile(join(data, PROJECT_MARKER_FILE))?.toString('utf8')
-    const marker: ProjectMarker | null = JSON.parse(text ?? '')
+    if (!has(PROJECT_MARKER_FILE)) {
+      // Release 0.7.0 wrote no marker, and wrote this .gitignore only with a project file.
+      const hasSeedRecord = has(SEED_RECORD_FILE) || has(`broker-0/${SEED_RECORD_FILE}`)
+      const isManaged = hasSeedRecord && read('.gitignore') === '*\n'
+      return isManaged ? { file: 'samsa.config.yaml' } : undefined
+    }
+    const marker: ProjectMarker | null = JSON.parse(read(PROJECT_MARKER_FILE) ?? '')
     return marker?.file === null || typeof marker?.file === 'string' ? marker : undefined
   } catch (error) {
     if (error instanceof DiskError || error instanceof SyntaxError) return undefined

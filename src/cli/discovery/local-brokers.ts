@@ -82,13 +82,19 @@ export async function findBrokerByConsole(
   return found
 }
 
-/** Returns a project's broker. Of several, it prefers the one that was started without flags, and then the oldest. */
+/**
+ * Returns a project's broker. Of several, it prefers the one that was started without flags, and then the oldest.
+ * In a directory without a project file, a broker with its own `--project` or `--data-dir` can stand in.
+ */
 export async function findProjectBroker(
   project: LocalProject,
   environment: Environment,
 ): Promise<BrokerRecord | undefined> {
   const all = await runningBrokers(environment, ({ state }) => belongsTo(state, project), project)
-  return all.find(({ state }) => !state.project!.hasFlags) ?? all.at(-1)
+  const own = all.find(({ state }) => !state.project!.hasFlags) ?? all.at(-1)
+  if (own !== undefined || project.file !== undefined) return own
+  const isInDirectory = ({ state }: BrokerRecord) => state.project?.directory === project.directory
+  return (await runningBrokers(environment, isInDirectory, project)).at(-1)
 }
 
 /**

@@ -66,8 +66,9 @@ export async function isLocked(path: string): Promise<boolean> {
     return await hasLiveSocketFile(path)
   } catch (error) {
     if (error instanceof DiskError && error.code === 'ELOCKED') return true
+    const { code } = error as NodeJS.ErrnoException
     // Only the abstract socket shows the lock of another user's private directory.
-    if ((error as NodeJS.ErrnoException).code === 'EACCES') return false
+    if (code === 'EACCES' || code === 'ENOTDIR') return false
     // An exiting broker may have just removed the directory.
     if (!fs.existsSync(path)) return false
     throw error

@@ -1,8 +1,9 @@
-import { chownSync, cpSync, existsSync, readFileSync, rmSync, statSync } from 'node:fs'
+import { chownSync, cpSync, existsSync, mkdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import t from 'tap'
 import { NodeDisk } from '../../../src/env/disk/node-disk.js'
-import { isWindows } from '../../support/platform.js'
+import { isWindows, skipUnlessLinux } from '../../support/platform.js'
 import { freePort } from '../../support/ports.js'
+import { Samsa } from '../../support/samsa-command.js'
 import { until } from '../../support/until.js'
 import { FILE, Machine, OVERRIDE_FILE } from './machine.js'
 
@@ -232,4 +233,52 @@ t.test("down stops the broker of another file that has the project's data", asyn
   await using machine = new Machine(t, { [A]: 'port: 0', 'a/ci.yaml': 'port: 0' })
   await machine.run('a', 'start --background --project ci.yaml')
   t.match(await machine.run('a', 'down'), { ...SILENT, stdout: /^stopped/ })
+})
+
+for (const flag of ['--project dev.yaml', '--data-dir var/samsa-data']) {
+  t.test(`without a project file, up and down accept a broker with ${flag}`, async (t) => {
+    await using machine = new Machine(t, { 'a/dev.yaml': '{}' })
+    machine.defaultPort = await freePort()
+    await machine.run('a', `start --background ${flag}`)
+    const running = { exitCode: 0, stdout: /already running/, stderr: /started with flags/ }
+    t.match(await machine.run('a', 'up'), running)
+    t.match(await machine.run('a', 'up --fresh'), { exitCode: 1, stderr: /was not restarted/ })
+    t.match(await machine.run('a', 'down'), { ...SILENT, stdout: /^stopped/ })
+  })
+}
+
+t.test('down ignores a file with the name of a data directory', async (t) => {
+  await using machine = new Machine(t, { 'a/samsa-cluster': '#!/bin/sh' })
+  t.match(await machine.run('a', 'down'), { ...SILENT, stdout: /^no broker/ })
+})
+
+t.test(
+  "up requires write access only to the broker's own directories",
+  skipUnlessLinux("needs util-linux's setpriv"),
+  async (t) => {
+    await using machine = new Machine(t, { [A]: 'port: 0' })
+    const limits = ['--bounding-set=-dac_override', '--inh-caps=-dac_override']
+    const node = [...(process.getuid!() === 0 ? ['setpriv', ...limits] : []), process.execPath]
+    const upWithReadOnly = async (name: string) => {
+      mkdirSync(machine.path(`a/samsa-data/${name}`), 0o555)
+      const up = new Samsa(t, machine.path('a'), ['up'], machine.environment, node)
+      const exitCode = await up.ended()
+      await machine.run('a', 'down')
+      return { exitCode, stderr: up.stderr }
+    }
+    for (const line of ['up', 'down']) await machine.run('a', line)
+    t.match(await upWithReadOnly('.snapshot'), SILENT)
+    t.match(await upWithReadOnly('backup'), SILENT)
+    t.match(await upWithReadOnly('orders-0'), { exitCode: 1, stderr: /orders-0 is not writable/ })
+  },
+)
+
+t.test("only samsa's own .gitignore shows that a file has managed data of 0.7.0", async (t) => {
+  await using machine = new Machine(t, { 'a/seed.yaml': 'topics: { orders: {} }' })
+  machine.defaultPort = await freePort()
+  for (const line of ['start --background --seed seed.yaml', 'down']) await machine.run('a', line)
+  machine.write({ 'a/samsa-data/.gitignore': '*\n' })
+  t.match(await machine.run('a', 'up'), { exitCode: 1, stderr: /a project file has managed/ })
+  machine.write({ 'a/samsa-data/.gitignore': '*\n!.gitignore\n' })
+  t.match(await machine.run('a', 'up'), SILENT)
 })

@@ -174,12 +174,10 @@ async function down(call: CommandContext, project: LocalProject): Promise<Comman
     environment,
     ({ state }) => state.project?.directory === project.directory,
   )
-  // The broker of `--project` stands in for the project's if it has that data, or if there is no other file.
+  // The broker of `--project` stands in for the project's if it has that data.
   const possibleData = await possibleDataDirectories(project)
-  const fallback = startedHere.findLast(
-    ({ state }) =>
-      project.file === undefined ||
-      dataDirectoriesOf(state).some((data) => possibleData.includes(data)),
+  const fallback = startedHere.findLast(({ state }) =>
+    dataDirectoriesOf(state).some((data) => possibleData.includes(data)),
   )
   const broker = (await findProjectBroker(project, environment)) ?? fallback
   if (broker === undefined) {

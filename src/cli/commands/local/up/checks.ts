@@ -5,11 +5,12 @@ import { namedPathType } from '../../../../env/disk/host-files.js'
 import { writeDenial } from '../../../../env/disk/mounts.js'
 import { NodeDisk } from '../../../../env/disk/node-disk.js'
 import { BrokerConfig } from '../../../../metadata/config/broker-config.js'
+import { parseLogDirectoryName } from '../../../../storage/file-names.js'
 import { withAdvice } from '../../../../util/error-message.js'
 import { shellQuote } from '../../../../util/shell-quote.js'
 import { LazyConnections } from '../../../context/connections.js'
 import { type BrokerRecord, localAddressOf } from '../../../discovery/broker-record.js'
-import { readMarker } from '../../../discovery/data-directory.js'
+import { NODE_DIRECTORY, readMarker } from '../../../discovery/data-directory.js'
 import { findProjectData, hasStandardName } from '../../../discovery/project-discovery.js'
 import type { Environment } from '../../../parsing/environment.js'
 import { isSecured, type StartArguments } from '../../../start/options/arguments.js'
@@ -84,7 +85,7 @@ function requireWritableData(data: string): void {
   const denial =
     denied(data) ??
     children()
-      .filter(({ name }) => name !== 'lost+found')
+      .filter(({ name }) => NODE_DIRECTORY.test(name) || parseLogDirectoryName(name))
       .map(({ name }) => denied(`${data}/${name}`))
       .find((each) => each !== undefined)
   if (denial === undefined) return
