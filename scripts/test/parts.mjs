@@ -701,7 +701,7 @@ const soak = [
   {
     name: 'upgrade-examples',
     files: ['packaging/upgrade/examples'],
-    tools: ['node 22', 'jdk', 'mvn', 'python', 'go'],
+    tools: ['node 22', 'jdk', 'mvn', 'python', 'go', 'cargo'],
     timeoutSeconds: 5400,
   },
   { name: 'voters', files: ['oracle/voters'], tools: apacheKafka, timeoutSeconds: 900 },

@@ -80,11 +80,22 @@ async function testGo(t: Test, cwd: string): Promise<void> {
   await tryExample(t, cwd, { command: 'sh', args, env, report, testsMin })
 }
 
+async function testRust(t: Test, cwd: string): Promise<void> {
+  const { code, stdout, stderr } = await runWithoutTap('samsa', ['exec', '--', 'cargo', 'test'], {
+    cwd,
+    env: { ...env, CARGO_TARGET_DIR: process.env.SAMSA_TEST_CARGO! },
+    timeoutMs,
+  })
+  t.equal(code, 0, 'exit code', { stdout, stderr })
+  t.match(stdout, /test result: ok\. [1-9]\d* passed/)
+}
+
 const RUNNERS = Object.entries({
   'package.json': testNode,
   'requirements.txt': testPython,
   'pom.xml': testJava,
   'go.mod': testGo,
+  'Cargo.toml': testRust,
 })
 
 const examples = []
