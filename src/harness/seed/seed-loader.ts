@@ -90,10 +90,10 @@ export class SeedLoader {
       [...metadata.topicsByName].map(([name, { partitions }]) => [name, partitions.size]),
     )
     const warnings: string[] = []
-    for (const [index, seed] of seeds.entries()) {
+    for (const seed of seeds) {
       const absent = {
         ...seed,
-        topics: withoutOverriddenConfigs(seed, seeds.slice(index + 1), counts),
+        topics: withCombinedConfigs(seed, seeds, filled),
         ...(seed.skipsExistingTopics && {
           topics: without(seed.topics, new Set(metadata.topicsByName.keys())),
         }),
@@ -411,18 +411,22 @@ async function listedRecords(
   return listed
 }
 
-/** Omits the configs of existing topics that a later seed sets too. Even briefly, a retention could delete records. */
-function withoutOverriddenConfigs(
-  { topics = {} }: Seed,
-  later: readonly LoadedSeed[],
-  existing: ReadonlyMap<string, unknown>,
+/**
+ * Moves all configs of a topic with records to the last seed that sets any. Even briefly, a part of them could
+ * delete records.
+ */
+function withCombinedConfigs(
+  seed: LoadedSeed,
+  seeds: readonly LoadedSeed[],
+  filled: ReadonlySet<string>,
 ): Record<string, TopicSeed | null> {
-  const overriding = later.filter(({ skipsExistingTopics }) => !skipsExistingTopics)
   return Object.fromEntries(
-    Object.entries(topics).map(([name, topic]) => {
-      if (topic?.configs === undefined || !existing.has(name)) return [name, topic]
-      const keys = overriding.flatMap((each) => Object.keys(each.topics?.[name]?.configs ?? {}))
-      return [name, { ...topic, configs: without(topic.configs, new Set(keys)) }]
+    Object.entries(seed.topics ?? {}).map(([name, topic]) => {
+      if (topic?.configs === undefined || !filled.has(name)) return [name, topic]
+      const configsOf = (each: LoadedSeed) => each.topics?.[name]?.configs
+      const setting = seeds.filter((each) => !each.skipsExistingTopics && configsOf(each))
+      const configs = seed === setting.at(-1) ? Object.assign({}, ...setting.map(configsOf)) : {}
+      return [name, { ...topic, configs }]
     }),
   )
 }

@@ -2,9 +2,10 @@ import { readdirSync, rmSync } from 'node:fs'
 import t from 'tap'
 import { freePort } from '../../support/ports.js'
 import { until } from '../../support/until.js'
-import { FILE, Machine } from './machine.js'
+import { FILE, Machine, OVERRIDE_FILE } from './machine.js'
 
 const A = `a/${FILE}`
+const OVERRIDE = `a/${OVERRIDE_FILE}`
 const KEEP = 'log.retention.ms: -1'
 const CONFIRM = 'up --accept-data-loss'
 const DAY_MS = 86_400_000
@@ -212,4 +213,35 @@ t.test('an interrupted --fresh has named the old data', async (t) => {
   const interruption = { INTERRUPT_AT: 'samsa-data', PARENT_SIGNAL: 'SIGINT' }
   const { stdout } = await machine.run('a', 'up --fresh', interruption)
   t.match(stdout, /the old data is in \S+samsa-data\.old-/)
+})
+
+const seedOf = (orders: string, rest = ''): string =>
+  `seed: { topics: { orders: { ${orders} } }, ${rest} }`
+
+t.test('the configs of several seeds take effect together', async (t) => {
+  const override = (rest = '') => ({
+    [OVERRIDE]: seedOf(`configs: { retention.ms: ${365 * DAY_MS} }`, rest),
+  })
+  await using machine = new Machine(t, { [A]: project('', 'cleanup.policy: compact') })
+  await machine.run('a', 'up')
+  await writeOldRecords(machine, 10)
+  await machine.run('a', 'down')
+  // The policy alone would delete the records, by the default retention.
+  machine.write({ [A]: project('', 'cleanup.policy: delete, retention.ms: -1') })
+  machine.write(override('groups: { g: { offsets: { absent: 1 } } }'))
+  t.match(await machine.run('a', 'up'), { exitCode: 1, stderr: /absent/ })
+  machine.write(override())
+  t.match((await machine.run('a', 'up')).stderr, /cleanup.policy .* from compact to delete/)
+  t.equal(await countRecords(machine), 2)
+})
+
+t.test('a seed writes to an empty topic with its own configs', async (t) => {
+  const base = (rest = '') => `port: 0\n${seedOf(`configs: { cleanup.policy: delete }, ${rest}`)}`
+  await using machine = new Machine(t, {
+    [A]: base(),
+    [OVERRIDE]: seedOf('configs: { cleanup.policy: compact }'),
+  })
+  for (const line of ['up', 'down']) await machine.run('a', line)
+  machine.write({ [A]: base('records: [{ value: keyless }]') })
+  t.match(await machine.run('a', 'up'), { exitCode: 0 })
 })
