@@ -4,7 +4,7 @@ import { bootstrapAddresses, readAliases } from './bootstrap.js'
 import { type BrokerRecord, localAddressOf } from './broker-record.js'
 import { DEFAULT_ADDRESS, DEFAULT_HOST, DEFAULT_PORT } from './default-address.js'
 import { findBrokerAt, findProjectBroker, listensOn, runningBrokers } from './local-brokers.js'
-import { otherOwnerOf } from './ownership.js'
+import { belongsTo, otherOwnerOf } from './ownership.js'
 import { findProject, type LocalProject, projectPort } from './project-discovery.js'
 import { withProjectLock } from './project-lock.js'
 
@@ -57,7 +57,9 @@ async function projectBootstrap(
   environment: Environment,
 ): Promise<string> {
   const here = currentDirectory()
-  const own = (await findProjectBroker(project, environment))?.state
+  const found = (await findProjectBroker(project, environment))?.state
+  // A broker that only stands in for the project's has other data.
+  const own = found && belongsTo(found, project) ? found : undefined
   if (project.directory === here) {
     // The broker has the port that the file had at its start. An unfinished edit does not affect it.
     if (own?.project?.file !== undefined && !own.project.hasFlags) return localAddressOf(own)

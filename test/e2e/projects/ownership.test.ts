@@ -282,3 +282,13 @@ t.test("only samsa's own .gitignore shows that a file has managed data of 0.7.0"
   machine.write({ 'a/samsa-data/.gitignore': '*\n!.gitignore\n' })
   t.match(await machine.run('a', 'up'), SILENT)
 })
+
+t.test("the broker of another file is not the target of a project's subdirectory", async (t) => {
+  const other = 'port: 0\ndirectory: ci-data\nseed: { topics: { orders: {} } }'
+  await using machine = new Machine(t, { 'a/.git': '', 'a/src/x': '', 'a/ci.yaml': other })
+  machine.defaultPort = await freePort()
+  for (const line of ['up', 'down', 'start --background --project ci.yaml'])
+    await machine.run('a', line)
+  const deleted = await machine.run('a/src', 'topics delete orders')
+  t.match(deleted, { exitCode: 1, stderr: /cannot connect/ })
+})
