@@ -1,6 +1,6 @@
 /** Tests of the last release that fail with the current build for a known reason. */
 export interface ExpectedDifference {
-  /** The beginnings of the failures' titles: `FILE > TEST > ASSERTION`. */
+  /** The beginnings of the failures' reports, whose first line is `FILE > TEST > ASSERTION`. */
   readonly failures: readonly string[]
   readonly reason: string
   /** Text of its entry in upgrading.md, or `false` if it cannot affect a script. */
@@ -12,6 +12,19 @@ const PYTHON_KIT =
 
 /** Empty this list when you add a release. */
 export const EXPECTED_DIFFERENCES: readonly ExpectedDifference[] = [
+  {
+    // The assertions about the help have the same title.
+    failures: [
+      `test/e2e/cli/command.test.ts > --version and --help > should match pattern
+--- expected
++++ actual
+@@ -1,3 +1,3 @@
+ Samsa {
+-  "stdout": "0.7.0`,
+    ],
+    reason: 'The version is newer.',
+    upgradeNote: false,
+  },
   {
     failures: [
       'test/integration/cli/commands/familiar-commands.test.ts > ambiguous arguments are reported > should match',

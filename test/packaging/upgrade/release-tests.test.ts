@@ -1,5 +1,6 @@
 // Runs the last release's own tests of the command, the test API and the kits against the current build.
 import {
+  copyFileSync,
   existsSync,
   mkdirSync,
   readdirSync,
@@ -26,6 +27,7 @@ const SUITES = {
 /** The code under test. The release keeps its other modules, with which its tests speak the protocol. */
 const PRODUCT =
   /^(build\/src\/(index\.js$|cli\/|console\/|harness\/)|scripts\/release\/cached-executable\.mjs$)/
+const PROJECT_SCHEMA = 'docs/samsa.schema.json'
 const COMPILE = `import { compile } from './scripts/test/compile.mjs'
 await compile({ withCommand: false })`
 
@@ -45,10 +47,13 @@ async function prepareTests(cwd: string): Promise<void> {
     const current = JSON.stringify(pathToFileURL(resolve(path)))
     writeFileSync(join(cwd, path), `export * from ${current}\n`)
   }
+  copyFileSync(PROJECT_SCHEMA, join(cwd, PROJECT_SCHEMA))
   const installed = join(cwd, 'build/installed')
   mkdirSync(installed)
   await installedCommand(installed)
   symlinkSync(join(installed, 'node_modules/samsa/dist'), join(cwd, 'build/command'))
+  // The tests of stack traces read the source files, which the package omits.
+  symlinkSync(resolve('src'), join(installed, 'node_modules/samsa/src'))
 }
 
 /** Runs tests of the release, and returns the report of each failure. It starts with the title. */
