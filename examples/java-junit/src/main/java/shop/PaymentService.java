@@ -61,7 +61,8 @@ public final class PaymentService implements Runnable {
         work();
       } catch (ProducerFencedException | InvalidProducerEpochException e) {
         throw e;
-      } catch (KafkaException e) {
+      } catch (KafkaException | IllegalStateException e) {
+        // poll() can throw IllegalStateException if the consumer loses its partitions during the call.
         pause();
       }
     }
