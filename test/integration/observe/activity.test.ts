@@ -153,26 +153,6 @@ t.test('a consumer without a group has its own note, sentence and row', async (t
   await says('kafkajs', /after 3 records; 3 records were written after its last completed fetch$/)
 })
 
-t.test('a topic with only a transaction marker has no records', async (t) => {
-  const { broker, kafka, consume, connect, says, hints } = await setUp(t)
-  const producer = kafka('writer').producer({ transactionalId: 'writer' })
-  await producer.connect()
-  t.teardown(() => producer.disconnect())
-  const transaction = await producer.transaction()
-  await transaction.send({ topic: 'orders', messages: [{ value: 'd' }] })
-  await transaction.commit()
-  await until(async () => (await broker.topic('orders').count()) === 4)
-  await connect('writer').send(ApiKey.DeleteRecords, 1, {
-    topics: [{ name: 'orders', partitions: [{ partitionIndex: 0, offset: 4 }] }],
-    timeoutMs: 10_000,
-  })
-  await consume('typo', 'ordres')
-  await says('typo', 'received 0 records from ordres: the topic has no records')
-  t.match(await hints(), /has fetched: wide\./)
-  const { problems, notes } = await diagnoseLater(broker)
-  t.notOk([...problems, ...notes].some(({ rule }) => rule === 'misspelled-topic'))
-})
-
 t.test('a sentence names the zero topic id', async (t) => {
   const { connect, says } = await setUp(t)
   await connect('zero').send(ApiKey.Fetch, 16, fetchBody(16, { topicId: ZERO_UUID }, [{}]))

@@ -6,7 +6,6 @@ import { type Evidence, PROBLEM_MS } from '../evidence/evidence.js'
 import type { GroupDetail } from '../evidence/group-detail.js'
 import { type Library, libraryOf, libraryOfMember } from '../evidence/libraries.js'
 import { isMisspelling } from '../evidence/spelling.js'
-import { hasOnlyMarkers } from '../evidence/topic-state.js'
 import type { ClientRun } from './client-run.js'
 import { clientRuns } from './client-runs.js'
 import { type PartitionRead, partitionReads } from './partition-reads.js'
@@ -16,8 +15,6 @@ import { RecordCounter } from './record-counter.js'
 const UNITS_PER_SLICE = 2000
 /** Maximum number of topics that are compared with a name. */
 const MAX_SIMILAR = 50
-/** Maximum number of unread topics that are searched for a record. */
-const MAX_SCANNED = 20
 /** The schema registry reads its topic in-process. */
 const SCHEMAS_TOPIC = '_schemas'
 
@@ -69,7 +66,7 @@ export async function activityContext(evidence: Evidence): Promise<ActivityConte
     evidence,
     clients,
     groups: new Map(evidence.groups.map((group) => [group.groupId, group])),
-    unreadTopics: history.isRecorded ? await unreadTopics(evidence) : [],
+    unreadTopics: history.isRecorded ? unreadTopics(evidence) : [],
     topicNames: new Set(evidence.metadata.topics.map(({ name }) => name)),
     counter: new RecordCounter(evidence.brokers),
     budget,
@@ -82,14 +79,14 @@ export const isGroupCommand = ({ first, join, groupId, possibleGroups }: ClientR
   join === undefined &&
   (groupId !== undefined || possibleGroups.length > 0)
 
-async function unreadTopics({ brokers, topics, groups, history }: Evidence): Promise<string[]> {
+function unreadTopics({ topics, groups, history }: Evidence): readonly string[] {
   const used = new Set([SCHEMAS_TOPIC])
   for (const { partitions, members } of groups) {
     for (const { topic, committed, logStartOffset = 0 } of partitions) {
       if (members.length > 0 || (committed ?? 0) > logStartOffset) used.add(topic)
     }
   }
-  const names = [...topics]
+  return [...topics]
     .filter(
       ([name, partitions]) =>
         !used.has(name) &&
@@ -102,11 +99,6 @@ async function unreadTopics({ brokers, topics, groups, history }: Evidence): Pro
     )
     .map(([name]) => name)
     .sort()
-  const unread = new Set(names)
-  for (const name of names.slice(0, MAX_SCANNED)) {
-    if (await hasOnlyMarkers(brokers, topics.get(name)!)) unread.delete(name)
-  }
-  return [...unread]
 }
 
 /** Returns a clause about an unread topic with almost the same name, if there is one. */

@@ -4,7 +4,6 @@ import { groupBy } from '../../../util/group-by.js'
 import type { Evidence } from '../evidence/evidence.js'
 import { clientName, isOpen } from '../evidence/history-view.js'
 import { isMisspelling } from '../evidence/spelling.js'
-import { hasOnlyMarkers } from '../evidence/topic-state.js'
 import {
   about,
   clientSubject,
@@ -44,8 +43,7 @@ export function* offlinePartitions({ metadata, groups }: Evidence): Iterable<Sub
 }
 
 /** Finds misspelled names that cause no error, because the broker has created the topic. */
-export async function* misspelledTopics(evidence: Evidence): AsyncIterable<SubjectFinding> {
-  const { brokers, topics, groups, history } = evidence
+export function* misspelledTopics({ topics, groups, history }: Evidence): Iterable<SubjectFinding> {
   const consumed = new Set(groups.flatMap(({ partitions }) => partitions.map(({ topic }) => topic)))
   const hasRecords = (topic: string): boolean =>
     topics.get(topic)!.some(({ highWatermark }) => highWatermark > 0)
@@ -59,7 +57,7 @@ export async function* misspelledTopics(evidence: Evidence): AsyncIterable<Subje
     for (const topic of new Set(members.flatMap(({ subscription }) => subscription))) {
       if (!topics.get(topic)?.length || hasRecords(topic)) continue
       const similar = unread.find((other) => isMisspelling(topic, other))
-      if (similar === undefined || (await hasOnlyMarkers(brokers, topics.get(similar)!))) continue
+      if (similar === undefined) continue
       const text = `Group ${groupId} subscribes to \`${topic}\`, which has never had a record. \`${similar}\` has records and no consumer.`
       yield about(
         { kind: 'Topic', name: topic, groups: [groupId] },

@@ -3,7 +3,6 @@ import type { Isolation } from '../../../client/consumer/fetch.js'
 import { ignoreDamage } from '../../../client/consumer/fetched-records.js'
 import { PartitionScan } from '../../../client/consumer/partition-scan.js'
 import { fetchMetadata } from '../../../client/metadata.js'
-import { KafkaError } from '../../../protocol/errors.js'
 import type { MetadataResponse } from '../../../protocol/schema/metadata.js'
 import type { TopicPartition } from '../../../protocol/topic-partition.js'
 import {
@@ -81,25 +80,6 @@ export class AbortedPartitions {
     if (this.#known.size >= MAX_CACHED) this.#known.clear()
     this.#known.set(key, isAborted)
     return isAborted
-  }
-}
-
-/** Tests whether partitions have no offsets except transaction markers. False if that is unknown. */
-export async function hasOnlyMarkers(
-  brokers: Brokers,
-  partitions: readonly PartitionState[],
-): Promise<boolean> {
-  const options = { isolation: 'read_uncommitted' } as const
-  try {
-    for (const { topic, partition, logStartOffset: from, highWatermark: to } of partitions) {
-      if (to - from > MAX_SCANNED_OFFSETS) return false
-      const scan = new PartitionScan(brokers, { topic, partition, from, to }, options)
-      if (await scan.hasRecord()) return false
-    }
-    return true
-  } catch (error) {
-    if (error instanceof KafkaError) return false
-    throw error
   }
 }
 
