@@ -17,7 +17,7 @@ t.test('every benchmark works', async (t) => {
     timeoutMs: WITHIN_MS,
   })
   t.equal(code, 0, 'exit code', { stdout, stderr })
-  const outcomes = stdout.match(/^\w+ (works|is broken: .*)/gm) ?? []
+  const outcomes = stdout.match(/^\S+ (works|is broken: .*)/gm) ?? []
   const files = readdirSync('bench/benchmarks').filter((file) => file.endsWith('.ts'))
   const expected = files.map((file) => `${basename(file, '.ts')} works`)
   t.strictSame(outcomes.sort(), expected.sort())
