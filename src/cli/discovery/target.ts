@@ -3,7 +3,13 @@ import type { Environment } from '../parsing/environment.js'
 import { bootstrapAddresses, readAliases } from './bootstrap.js'
 import { type BrokerRecord, localAddressOf } from './broker-record.js'
 import { DEFAULT_ADDRESS, DEFAULT_HOST, DEFAULT_PORT } from './default-address.js'
-import { findBrokerAt, findProjectBroker, listensOn, runningBrokers } from './local-brokers.js'
+import {
+  findBrokerAt,
+  findBrokerOfDirectory,
+  findProjectBroker,
+  listensOn,
+  runningBrokers,
+} from './local-brokers.js'
 import { belongsTo, otherOwnerOf } from './ownership.js'
 import { findProject, type LocalProject, projectPort } from './project-discovery.js'
 import { withProjectLock } from './project-lock.js'
@@ -82,5 +88,8 @@ async function projectBootstrap(
     return DEFAULT_ADDRESS
   // The broker of a test has no project.
   const nearest = startedHere.find(({ state }) => state.project !== undefined)?.state ?? own
-  return nearest === undefined ? DEFAULT_ADDRESS : localAddressOf(nearest)
+  if (nearest !== undefined) return localAddressOf(nearest)
+  if (project.file === undefined) return DEFAULT_ADDRESS
+  const ofOtherFile = await findBrokerOfDirectory(project, environment)
+  return ofOtherFile === undefined ? DEFAULT_ADDRESS : localAddressOf(ofOtherFile.state)
 }

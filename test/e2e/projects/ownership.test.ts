@@ -292,3 +292,13 @@ t.test("the broker of another file is not the target of a project's subdirectory
   const deleted = await machine.run('a/src', 'topics delete orders')
   t.match(deleted, { exitCode: 1, stderr: /cannot connect/ })
 })
+
+t.test('a subdirectory uses the broker of a file beside the project file', async (t) => {
+  const other = 'port: 0\ndirectory: ci-data\nseed: { topics: { orders: {} } }'
+  await using machine = new Machine(t, { [A]: 'port: 0', 'a/src/x': '', 'a/ci.yaml': other })
+  machine.defaultPort = await freePort()
+  await machine.run('a', 'start --background --project ci.yaml')
+  t.match(await machine.run('a/src', 'topics'), { exitCode: 0, stdout: /orders/ })
+  await machine.run('a', 'up')
+  t.match(await machine.run('a/src', 'topics'), { exitCode: 0, stdout: /^(?!.*orders)/s })
+})
