@@ -17,6 +17,7 @@ import type { SchemaRegistry } from '../../schema-registry/registry.js'
 import type { Locate, Problem } from '../../util/key-path.js'
 import { AppliedSubjects } from './applied-subjects.js'
 import { type LoadedSeed, locateIn } from './loaded-seed.js'
+import { type MergedConfigs, mergeConfigs, withoutConfigs } from './merged-configs.js'
 import { keepPartitionCounts } from './partition-changes.js'
 import { deletesRecords } from './retention-change.js'
 import { ALL_CONTEXTS } from './schema-seed.js'
@@ -89,32 +90,53 @@ export class SeedLoader {
     const counts = new Map(
       [...metadata.topicsByName].map(([name, { partitions }]) => [name, partitions.size]),
     )
+    const merged = mergeConfigs(seeds, filled)
+    const changes: string[] = []
     const warnings: string[] = []
-    for (const seed of seeds) {
-      const absent = {
-        ...seed,
-        topics: withCombinedConfigs(seed, seeds, filled),
-        ...(seed.skipsExistingTopics && {
-          topics: without(seed.topics, new Set(metadata.topicsByName.keys())),
-        }),
-        groups: without(seed.groups, groups),
-        shareGroups: without(seed.shareGroups, groups),
+    try {
+      for (const [name, each] of merged) changes.push(...(await this.#applyMerged(name, each)))
+      for (const seed of seeds) {
+        const absent = {
+          ...seed,
+          topics: withoutConfigs(seed, merged),
+          ...(seed.skipsExistingTopics && {
+            topics: without(seed.topics, new Set(metadata.topicsByName.keys())),
+          }),
+          groups: without(seed.groups, groups),
+          shareGroups: without(seed.shareGroups, groups),
+        }
+        const skipped = shareGroupsWarning(Object.keys(absent.shareGroups), metadata.features)
+        if (skipped !== undefined) {
+          warnings.push(skipped)
+          absent.shareGroups = {}
+        }
+        const fitted = keepPartitionCounts(absent, counts, () => this.#address())
+        const unwritten = new Set([...filled, ...fitted.deferred])
+        warnings.push(
+          ...fitted.warnings,
+          ...(await this.#applyEdited(fitted.seed, subjects, applied, unwritten)),
+        )
+        tracker?.finish(seed, fitted.deferred, this.options.nowMs())
       }
-      const skipped = shareGroupsWarning(Object.keys(absent.shareGroups), metadata.features)
-      if (skipped !== undefined) {
-        warnings.push(skipped)
-        absent.shareGroups = {}
-      }
-      const fitted = keepPartitionCounts(absent, counts, () => this.#address())
-      const unwritten = new Set([...filled, ...fitted.deferred])
-      warnings.push(
-        ...fitted.warnings,
-        ...(await this.#applyEdited(fitted.seed, subjects, applied, unwritten)),
-      )
-      tracker?.finish(seed, fitted.deferred, this.options.nowMs())
+    } catch (error) {
+      // These changes remain, and the next start would not report them.
+      if (error instanceof Error) error.message = [error.message, ...changes].join('; ')
+      throw error
     }
     applied.save()
-    return warnings
+    return [...changes, ...warnings]
+  }
+
+  /** @returns warnings */
+  async #applyMerged(topic: string, { configs, locate }: MergedConfigs): Promise<string[]> {
+    const changes = this.#configChanges(topic, { configs })
+    try {
+      await this.options.admin.setTopicConfigs(topic, configTexts(configs))
+    } catch (error) {
+      if (error instanceof Error) error.message = locate(error.message)
+      throw error
+    }
+    return changes.map(locate)
   }
 
   /** Like {@link apply}, but an edit that an existing subject rejects is only a warning. */
@@ -409,26 +431,6 @@ async function listedRecords(
     )
   }
   return listed
-}
-
-/**
- * Moves all configs of a topic with records to the last seed that sets any. Even briefly, a part of them could
- * delete records.
- */
-function withCombinedConfigs(
-  seed: LoadedSeed,
-  seeds: readonly LoadedSeed[],
-  filled: ReadonlySet<string>,
-): Record<string, TopicSeed | null> {
-  return Object.fromEntries(
-    Object.entries(seed.topics ?? {}).map(([name, topic]) => {
-      if (topic?.configs === undefined || !filled.has(name)) return [name, topic]
-      const configsOf = (each: LoadedSeed) => each.topics?.[name]?.configs
-      const setting = seeds.filter((each) => !each.skipsExistingTopics && configsOf(each))
-      const configs = seed === setting.at(-1) ? Object.assign({}, ...setting.map(configsOf)) : {}
-      return [name, { ...topic, configs }]
-    }),
-  )
 }
 
 const without = <T>(

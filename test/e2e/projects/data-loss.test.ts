@@ -229,9 +229,12 @@ t.test('the configs of several seeds take effect together', async (t) => {
   // The policy alone would delete the records, by the default retention.
   machine.write({ [A]: project('', 'cleanup.policy: delete, retention.ms: -1') })
   machine.write(override('groups: { g: { offsets: { absent: 1 } } }'))
-  t.match(await machine.run('a', 'up'), { exitCode: 1, stderr: /absent/ })
+  t.match(await machine.run('a', 'up'), {
+    exitCode: 1,
+    stderr: /absent.*cleanup.policy .* from compact to delete.*retention.ms .* to 31536000000/,
+  })
   machine.write(override())
-  t.match((await machine.run('a', 'up')).stderr, /cleanup.policy .* from compact to delete/)
+  t.match(await machine.run('a', 'up'), { exitCode: 0, stderr: '' })
   t.equal(await countRecords(machine), 2)
 })
 
@@ -244,4 +247,38 @@ t.test('a seed writes to an empty topic with its own configs', async (t) => {
   for (const line of ['up', 'down']) await machine.run('a', line)
   machine.write({ [A]: base('records: [{ value: keyless }]') })
   t.match(await machine.run('a', 'up'), { exitCode: 0 })
+})
+
+t.test('a config that retains records does not wait for later seeds', async (t) => {
+  const topic = (configs: string) => `topics: { orders: { configs: { ${configs} } } }`
+  await using machine = new Machine(t, {
+    [A]: project(KEEP),
+    'a/keep.yaml': topic('retention.ms: -1'),
+    'a/broken.yaml': 'groups: { g: { offsets: { absent: 1 } } }',
+    'a/tune.yaml': topic('max.message.bytes: 2000000'),
+  })
+  await machine.run('a', 'up')
+  await writeOldRecords(machine, 10)
+  await machine.run('a', 'down')
+  // The second seed stops the start where a slow one would let the first retention check run.
+  machine.write({ [A]: 'port: 0\nseed: [keep.yaml, broken.yaml, tune.yaml]' })
+  const failed = await machine.run('a', 'start --background')
+  t.match(failed, { exitCode: 1, stderr: /keep\.yaml: The seed changed retention\.ms/ })
+  t.match(failed.stderr, /tune\.yaml: The seed changed max\.message\.bytes/)
+  machine.write({ [A]: 'port: 0' })
+  await machine.run('a', 'start --background')
+  t.match((await machine.run('a', 'topics describe orders')).stdout, /retention\.ms\W+-1/)
+})
+
+t.test('an invalid config among those of several seeds names its file', async (t) => {
+  await using machine = new Machine(t, {
+    [A]: project(KEEP),
+    [OVERRIDE]: seedOf('configs: { retention.ms: -1 }'),
+  })
+  await machine.run('a', 'up')
+  await writeOldRecords(machine, 10)
+  await machine.run('a', 'down')
+  machine.write({ [A]: project(KEEP, 'min.compaction.lag.ms: 9, max.compaction.lag.ms: 1') })
+  const { stderr } = await machine.run('a', 'start --background')
+  t.match(stderr, /samsa\.config\.yaml.*compaction\.lag\.ms/)
 })
