@@ -15,6 +15,9 @@ const testsMin = 1
 const xmlReport = reportIn('report.xml', junitTests)
 const { version } = JSON.parse(readFileSync('package.json', 'utf8'))
 const env = await commandEnvironment(t)
+/** kafka-clients 4.3.1 can throw this when a session expires. The examples before 0.8.0 do not catch it. */
+const POLL_RACE =
+  /No current assignment for partition .*\n(\s+at org\.apache\.kafka\..*\n)*.*AsyncKafkaConsumer\.poll\(/
 let javaKit: Promise<void> | undefined
 
 function replaceInFile(path: string, pattern: RegExp, replacement: string): void {
@@ -69,7 +72,14 @@ async function testJava(t: Test, cwd: string): Promise<void> {
   const kitVersion = /(?<=<artifactId>samsa-[\w-]+<\/artifactId>\s*<version>)[^<]+/
   replaceInFile(join(cwd, 'pom.xml'), kitVersion, version)
   const args = ['-q', '-B', 'test']
-  await tryExample(t, cwd, { command: 'mvn', args, env, report: surefireReports, testsMin })
+  await tryExample(t, cwd, {
+    command: 'mvn',
+    args,
+    env,
+    report: surefireReports,
+    clientRace: POLL_RACE,
+    testsMin,
+  })
 }
 
 async function testGo(t: Test, cwd: string): Promise<void> {
