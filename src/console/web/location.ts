@@ -1,4 +1,4 @@
-import { useEffect, useState } from 'preact/hooks'
+import { useLayoutEffect, useState } from 'preact/hooks'
 import type { About } from '../about.js'
 
 /** A parsed URL fragment: `#/topics/orders?partition=2` is `{ page: 'topics', path: ['orders'], … }`. */
@@ -56,7 +56,8 @@ export function navigate(link: string, options: { replace?: boolean } = {}): voi
 /** Returns the current location and re-renders when it changes. */
 export function useLocation(): ConsoleLocation {
   const [place, setPlace] = useState(() => parseLocation(location.hash))
-  useEffect(() => {
+  // `useEffect` would run after the first frame, and miss a navigation before it.
+  useLayoutEffect(() => {
     const moved = () => setPlace(parseLocation(location.hash))
     addEventListener('hashchange', moved)
     return () => removeEventListener('hashchange', moved)

@@ -1,6 +1,6 @@
 import t from 'tap'
 import { startBroker } from '../../../src/index.js'
-import { closeBrowser, openPage } from './browser.js'
+import { closeBrowser, newPage, openPage } from './browser.js'
 import { hasFocus, tabTo } from './keys.js'
 import { listTopics } from './list-topics.js'
 
@@ -87,4 +87,20 @@ t.test('a background tab loads its page when it becomes visible', async (t) => {
   t.equal(await page.getByText('high watermark', { exact: true }).count(), 0)
   await page.evaluate(`${hidden(false)}; document.dispatchEvent(new Event('visibilitychange'))`)
   await page.getByText('high watermark', { exact: true }).waitFor()
+})
+
+t.test('follows a navigation between the first render and the first frame', async (t) => {
+  const broker = await startBroker({ controlPort: 0 })
+  t.teardown(() => broker.close())
+  const page = await newPage(t)
+  await page.addInitScript({
+    content: `new MutationObserver((_, observer) => {
+      if (document.querySelector('nav') === null) return
+      observer.disconnect()
+      location.hash = '#/reference/terms'
+    }).observe(document, { childList: true, subtree: true })`,
+  })
+  await page.goto(`${broker.consoleUrl}#/topics`)
+  await page.locator('main > *').first().waitFor()
+  t.equal(await page.locator('nav [aria-current=page]').first().textContent(), 'Reference')
 })
