@@ -1,6 +1,7 @@
 import type { Page } from 'playwright-core'
 import t from 'tap'
 import { type RunningBroker, startBroker } from '../../../src/index.js'
+import { until } from '../../support/until.js'
 import { closeBrowser, openPage, screenshot } from './browser.js'
 
 const PAYMENT = { type: 'record', name: 'Payment', fields: [{ name: 'cents', type: 'long' }] }
@@ -70,9 +71,8 @@ const results = (page: Page) =>
 
 /** Waits for the end of the search for a text, and returns the topic of each result. */
 async function resultTopics(page: Page, text: string): Promise<string[]> {
-  await page.waitForFunction(
-    `document.querySelector('[placeholder^="Find records"]')?.value === ${JSON.stringify(text)}`,
-  )
+  const field = page.getByPlaceholder(/^Find records/)
+  await until(async () => (await field.inputValue()) === text, `the search for ${text}`)
   await page.getByText(/Search (in)?complete/).waitFor()
   await results(page).first().waitFor()
   const topics = await results(page).locator('> :first-child').allInnerTexts()

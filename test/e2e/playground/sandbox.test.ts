@@ -1,6 +1,7 @@
 import axe from 'axe-core'
 import type { Page } from 'playwright-core'
 import t, { type Test } from 'tap'
+import { until } from '../../support/until.js'
 import { closeBrowser, screenshot } from '../console/browser.js'
 import { buildSite, openSite, press, textOf } from './site.js'
 
@@ -30,9 +31,7 @@ async function stepUntil(page: Page, last: RegExp): Promise<string[]> {
     if (captions.length > 30) throw new Error(`No caption matches ${last}:\n${captions.join('\n')}`)
     const before = await page.innerHTML('.caption')
     await press(page, 'Step')
-    await page.waitForFunction(
-      `document.querySelector('.caption').innerHTML !== ${JSON.stringify(before)}`,
-    )
+    await until(async () => (await page.innerHTML('.caption')) !== before, 'the next caption')
     captions.push(await textOf(page.locator('.caption')))
   }
   return captions
