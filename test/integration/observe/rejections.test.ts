@@ -197,7 +197,8 @@ t.test(
       {
         name: 'users',
         title: 'Record is invalid',
-        cause: /violates the record batch format.*without a key/,
+        // The order of the causes depends on whether both requests fail in the same millisecond.
+        cause: /^(?=.*violates the record batch format)(?=.*without a key)/,
       },
     ])
   },
