@@ -11,6 +11,8 @@ const DELIBERATE_PROBLEMS = [
   /^producer-fenced/,
   /^record-too-large/,
   /^(blocking-transaction|transaction-timed-out|disconnected-member)/,
+  // The commit after a timeout is its own problem from the next producer's start until its first commit.
+  /^failed-request:transaction:\S+ EndTxn .* INVALID_TXN_STATE/,
   /^(duplicate-instance-id|invalid-transaction-timeout|poll-interval-exceeded)/,
   /^missing-topic:\S+-later:/,
   /INVALID_REGULAR_EXPRESSION|UNSUPPORTED_ASSIGNOR/,
