@@ -302,3 +302,23 @@ t.test('a subdirectory uses the broker of a file beside the project file', async
   await machine.run('a', 'up')
   t.match(await machine.run('a/src', 'topics'), { exitCode: 0, stdout: /^(?!.*orders)/s })
 })
+
+t.test('stop and logs prefer that broker to an unrelated one', async (t) => {
+  const other = 'port: 0\ndirectory: ci-data'
+  await using machine = new Machine(t, {
+    [A]: 'port: 0',
+    'a/src/x': '',
+    'a/ci.yaml': other,
+    'b/x': '',
+  })
+  await machine.run('b', 'start --background --memory --port 0')
+  const unrelated = machine.brokerProcesses()
+  await machine.run('a', 'start --background --project ci.yaml')
+  t.match(await machine.run('a/src', 'logs'), SILENT)
+  t.match(await machine.run('a/src', 'stop'), { exitCode: 0 })
+  t.strictSame(machine.brokerProcesses(), unrelated)
+
+  await machine.run('b', 'start --background --project ../a/ci.yaml')
+  t.match(await machine.run('a/src', 'stop'), { exitCode: 1, stderr: /ci\.yaml.*samsa stop \d+/s })
+  t.equal(machine.brokerProcesses().length, 2)
+})

@@ -209,18 +209,22 @@ async function down(call: CommandContext, project: LocalProject): Promise<Comman
 
 /**
  * Prefers a broker of no other project, then a running one, one that was started in this directory, one of the
- * enclosing project, and one on the port of this directory's project.
+ * enclosing project, one of another file beside that project's, and one on the port of this directory's project.
  *
  * @throws UsageError if several brokers match
  */
 async function selectBroker({ args: [port], environment }: CommandContext): Promise<BrokerRecord> {
   const all = await backgroundBrokers(environment)
   let matching = all.filter((each) => port === undefined || each.clientPorts.includes(Number(port)))
+  const isOfProjectDirectory = ({ state }: BrokerRecord): boolean =>
+    state.project?.directory === currentProject().directory
   const preferences: ((record: BrokerRecord) => boolean | Promise<boolean>)[] = [
-    (each) => port !== undefined || otherOwnerOf(each.state) === undefined,
+    (each) =>
+      port !== undefined || otherOwnerOf(each.state) === undefined || isOfProjectDirectory(each),
     (each) => each.isRunning(),
     ({ state }) => state.workingDirectory === currentDirectory(),
     ({ state }) => belongsTo(state, currentProject()),
+    isOfProjectDirectory,
     async ({ clientPorts }) => clientPorts[0] === (await projectPort()),
   ]
   for (const isPreferred of preferences) {
