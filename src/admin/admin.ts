@@ -182,6 +182,18 @@ export class Admin {
     return this.changeConfigs(ConfigResourceType.TOPIC, topic, configs, remove)
   }
 
+  /** Checks a change of a topic's configs without applying it. @throws KafkaError */
+  async validateTopicConfigs(topic: string, configs: ReadonlyMap<string, string>): Promise<void> {
+    const result = await alterConfigs(
+      this.#client,
+      ConfigResourceType.TOPIC,
+      topic,
+      [...configs],
+      true,
+    )
+    require(result.errorCode, topic, result.errorMessage)
+  }
+
   /** @param remove configs to reset to their defaults */
   async changeConfigs(
     resourceType: ConfigResourceType,

@@ -93,6 +93,7 @@ export async function alterConfigs(
   resourceType: ConfigResourceType,
   resourceName: string,
   changes: readonly (readonly [name: string, value: string | null])[],
+  validateOnly = false,
 ): Promise<IncrementalAlterConfigsResponse['responses'][number]> {
   const configs = changes.map(([name, value]) => ({
     name,
@@ -103,7 +104,7 @@ export async function alterConfigs(
     IncrementalAlterConfigsRequest,
     IncrementalAlterConfigsResponse,
     ALTER_CONFIGS_VERSION,
-    { resources: [{ resourceType, resourceName, configs }], validateOnly: false },
+    { resources: [{ resourceType, resourceName, configs }], validateOnly },
   )
   return responses[0]!
 }

@@ -1,5 +1,6 @@
 // Merges the configs that several startup seeds set for one topic. Even briefly, a part of them could delete
-// records, and so could the broker's defaults while the seeds load.
+// records. Those that retain more are applied first, because the broker's defaults could delete records while the
+// seeds load. The others are applied last, so that a failed start does not leave them.
 
 import { type LoadedSeed, locateIn } from './loaded-seed.js'
 import type { TopicSeed } from './seed.js'

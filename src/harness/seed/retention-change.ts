@@ -60,6 +60,13 @@ export function deletesRecords(name: string, before: string, after: TopicConfigs
   )
 }
 
+/** Whether the change of a topic config retains records longer, and deletes none earlier. */
+export function retainsMore(name: string, before: string, now: string): boolean {
+  const config = CLEANUP_CONFIGS.find((each) => each === name)
+  if (config === undefined) return false
+  return deletesMore(config, now, before) && !deletesMore(config, before, now)
+}
+
 const limitOf = (value: string): number => (Number(value) < 0 ? Infinity : Number(value))
 
 function deletesMore(name: CleanupConfig, before: string, now: string): boolean {

@@ -19,7 +19,7 @@ import { AppliedSubjects } from './applied-subjects.js'
 import { type LoadedSeed, locateIn } from './loaded-seed.js'
 import { type MergedConfigs, mergeConfigs, withoutConfigs } from './merged-configs.js'
 import { keepPartitionCounts } from './partition-changes.js'
-import { deletesRecords } from './retention-change.js'
+import { deletesRecords, retainsMore } from './retention-change.js'
 import { ALL_CONTEXTS } from './schema-seed.js'
 import type { GroupSeed, Seed, ShareGroupSeed, TopicRecordSeed, TopicSeed } from './seed.js'
 import { SeedRecord } from './seed-record.js'
@@ -94,7 +94,10 @@ export class SeedLoader {
     const changes: string[] = []
     const warnings: string[] = []
     try {
-      for (const [name, each] of merged) changes.push(...(await this.#applyMerged(name, each)))
+      for (const [name, each] of merged) await this.#validateMerged(name, each)
+      for (const [name, each] of merged) {
+        changes.push(...(await this.#applyMerged(name, this.#retainingPart(name, each))))
+      }
       for (const seed of seeds) {
         const absent = {
           ...seed,
@@ -118,6 +121,7 @@ export class SeedLoader {
         )
         tracker?.finish(seed, fitted.deferred, this.options.nowMs())
       }
+      for (const [name, each] of merged) changes.push(...(await this.#applyMerged(name, each)))
     } catch (error) {
       // These changes remain, and the next start would not report them.
       if (error instanceof Error) error.message = [error.message, ...changes].join('; ')
@@ -127,15 +131,26 @@ export class SeedLoader {
     return [...changes, ...warnings]
   }
 
+  async #validateMerged(topic: string, { configs, locate }: MergedConfigs): Promise<void> {
+    await locatingErrors(
+      this.options.admin.validateTopicConfigs(topic, configTexts(configs)),
+      locate,
+    )
+  }
+
+  /** Returns those of the merged configs that retain more records than the topic's current values. */
+  #retainingPart(topic: string, { configs, locate }: MergedConfigs): MergedConfigs {
+    const current = this.#configs(topic, null)
+    const retaining = [...configTexts(configs)].filter(([name, value]) =>
+      retainsMore(name, current(name) ?? value, value),
+    )
+    return { configs: Object.fromEntries(retaining), locate }
+  }
+
   /** @returns warnings */
   async #applyMerged(topic: string, { configs, locate }: MergedConfigs): Promise<string[]> {
     const changes = this.#configChanges(topic, { configs })
-    try {
-      await this.options.admin.setTopicConfigs(topic, configTexts(configs))
-    } catch (error) {
-      if (error instanceof Error) error.message = locate(error.message)
-      throw error
-    }
+    await locatingErrors(this.options.admin.setTopicConfigs(topic, configTexts(configs)), locate)
     return changes.map(locate)
   }
 
@@ -390,6 +405,18 @@ export class SeedLoader {
     return commitsOf(seed.offsets, (topic) => [
       ...(topicsByName.get(topic)?.partitions.keys() ?? [0]),
     ])
+  }
+}
+
+async function locatingErrors(
+  change: Promise<void>,
+  locate: MergedConfigs['locate'],
+): Promise<void> {
+  try {
+    await change
+  } catch (error) {
+    if (error instanceof Error) error.message = locate(error.message)
+    throw error
   }
 }
 

@@ -231,10 +231,10 @@ t.test('the configs of several seeds take effect together', async (t) => {
   machine.write(override('groups: { g: { offsets: { absent: 1 } } }'))
   t.match(await machine.run('a', 'up'), {
     exitCode: 1,
-    stderr: /absent.*cleanup.policy .* from compact to delete.*retention.ms .* to 31536000000/,
+    stderr: /absent.*retention.ms .* to 31536000000/,
   })
   machine.write(override())
-  t.match(await machine.run('a', 'up'), { exitCode: 0, stderr: '' })
+  t.match((await machine.run('a', 'up')).stderr, /cleanup.policy .* from compact to delete/)
   t.equal(await countRecords(machine), 2)
 })
 
@@ -264,7 +264,7 @@ t.test('a config that retains records does not wait for later seeds', async (t) 
   machine.write({ [A]: 'port: 0\nseed: [keep.yaml, broken.yaml, tune.yaml]' })
   const failed = await machine.run('a', 'start --background')
   t.match(failed, { exitCode: 1, stderr: /keep\.yaml: The seed changed retention\.ms/ })
-  t.match(failed.stderr, /tune\.yaml: The seed changed max\.message\.bytes/)
+  t.notMatch(failed.stderr, /max\.message\.bytes/)
   machine.write({ [A]: 'port: 0' })
   await machine.run('a', 'start --background')
   t.match((await machine.run('a', 'topics describe orders')).stdout, /retention\.ms\W+-1/)
@@ -281,4 +281,51 @@ t.test('an invalid config among those of several seeds names its file', async (t
   machine.write({ [A]: project(KEEP, 'min.compaction.lag.ms: 9, max.compaction.lag.ms: 1') })
   const { stderr } = await machine.run('a', 'start --background')
   t.match(stderr, /samsa\.config\.yaml.*compaction\.lag\.ms/)
+})
+
+t.test('a failed start leaves no merged config that can delete records', async (t) => {
+  const configured = (topic: string, configs: string) => `${topic}: { configs: { ${configs} } }`
+  const stricter = [
+    'retention.ms: 1000',
+    'retention.bytes: 0',
+    'cleanup.policy: compact',
+    'delete.retention.ms: 1',
+  ]
+  const failures = [
+    'groups: { g: { offsets: { absent: 1 } } }',
+    `topics: { ${configured('other', 'segment.ms: soon')} }`,
+  ]
+  const tuned = ['orders', 'other'].map((name) => configured(name, 'max.message.bytes: 2000000'))
+  await using machine = new Machine(t, {
+    [A]: project(KEEP),
+    'a/tune.yaml': `topics: { ${tuned.join(', ')} }`,
+    'a/strict.yaml': `topics: { ${configured('orders', stricter.join(', '))} }`,
+  })
+  const configs = async () => (await machine.run('a', 'topics describe orders')).stdout
+  await machine.run('a', 'up')
+  await writeOldRecords(machine, 10)
+  for (const line of ['topics create other', 'produce other x']) await machine.run('a', line)
+  for (const failure of failures) {
+    for (const order of ['tune broken strict', 'strict tune broken']) {
+      await machine.run('a', 'down')
+      const seeds = order.split(' ').map((name) => `${name}.yaml`)
+      machine.write({
+        [A]: `port: 0\nconfig: { ${KEEP} }\nseed: [${seeds.join(', ')}]`,
+        'a/broken.yaml': failure,
+      })
+      const failed = await machine.run('a', 'start --background')
+      t.match(failed, { exitCode: 1, stderr: /^(?!.*The seed changed).*broken\.yaml/s }, order)
+      machine.write({ [A]: project(KEEP) })
+      await machine.run('a', 'start --background')
+      t.notMatch(await configs(), /retention\.|cleanup\.policy/)
+      t.equal(await countRecords(machine), 2)
+    }
+  }
+  await machine.run('a', 'down')
+  machine.write({ [A]: `port: 0\nconfig: { ${KEEP} }\nseed: [strict.yaml, tune.yaml]` })
+  t.match(await machine.run('a', 'start --background'), {
+    exitCode: 0,
+    stderr: /strict\.yaml: The seed changed cleanup\.policy .* will delete/,
+  })
+  t.match(await configs(), /cleanup\.policy\W+compact/)
 })
