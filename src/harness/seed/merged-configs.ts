@@ -1,8 +1,9 @@
-// Merges the configs that several startup seeds set for one topic. Even briefly, a part of them could delete
-// records. Those that retain more are applied first, because the broker's defaults could delete records while the
-// seeds load. The others are applied last, so that a failed start does not leave them.
+// Merges the configs that several startup seeds set for one topic. A value that a later seed replaces is never
+// in effect. A higher retention limit is applied first, because the broker's default could delete records while
+// the seeds load. A lower one is applied last, so that a failed start does not leave it.
 
 import { type LoadedSeed, locateIn } from './loaded-seed.js'
+import { isRetentionLimit } from './retention-change.js'
 import type { TopicSeed } from './seed.js'
 
 export interface MergedConfigs {
@@ -32,15 +33,19 @@ export function mergeConfigs(
   return merged
 }
 
-/** Returns a seed's topics without the configs that have been merged. */
-export function withoutConfigs(
+/** Returns a seed's topics. Of merged configs, they keep only the final values, and no retention limits. */
+export function withOwnConfigs(
   { topics = {} }: LoadedSeed,
   merged: ReadonlyMap<string, MergedConfigs>,
 ): Record<string, TopicSeed | null> {
   return Object.fromEntries(
-    Object.entries(topics).map(([name, topic]) => [
-      name,
-      merged.has(name) ? { ...topic, configs: {} } : topic,
-    ]),
+    Object.entries(topics).map(([topic, seed]) => {
+      const final = merged.get(topic)?.configs
+      if (final === undefined) return [topic, seed]
+      const own = Object.entries(seed?.configs ?? {}).filter(
+        ([name, value]) => !isRetentionLimit(name) && `${value}` === `${final[name]}`,
+      )
+      return [topic, { ...seed, configs: Object.fromEntries(own) }]
+    }),
   )
 }

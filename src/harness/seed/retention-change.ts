@@ -60,12 +60,11 @@ export function deletesRecords(name: string, before: string, after: TopicConfigs
   )
 }
 
-/** Whether the change of a topic config retains records longer, and deletes none earlier. */
-export function retainsMore(name: string, before: string, now: string): boolean {
-  const config = CLEANUP_CONFIGS.find((each) => each === name)
-  if (config === undefined) return false
-  return deletesMore(config, now, before) && !deletesMore(config, before, now)
-}
+export const isRetentionLimit = (name: string): boolean =>
+  name === 'retention.ms' || name === 'retention.bytes'
+
+export const raisesRetention = (name: string, before: string, now: string): boolean =>
+  isRetentionLimit(name) && limitOf(now) > limitOf(before)
 
 const limitOf = (value: string): number => (Number(value) < 0 ? Infinity : Number(value))
 

@@ -17,9 +17,9 @@ import type { SchemaRegistry } from '../../schema-registry/registry.js'
 import type { Locate, Problem } from '../../util/key-path.js'
 import { AppliedSubjects } from './applied-subjects.js'
 import { type LoadedSeed, locateIn } from './loaded-seed.js'
-import { type MergedConfigs, mergeConfigs, withoutConfigs } from './merged-configs.js'
+import { type MergedConfigs, mergeConfigs, withOwnConfigs } from './merged-configs.js'
 import { keepPartitionCounts } from './partition-changes.js'
-import { deletesRecords, retainsMore } from './retention-change.js'
+import { deletesRecords, raisesRetention } from './retention-change.js'
 import { ALL_CONTEXTS } from './schema-seed.js'
 import type { GroupSeed, Seed, ShareGroupSeed, TopicRecordSeed, TopicSeed } from './seed.js'
 import { SeedRecord } from './seed-record.js'
@@ -91,17 +91,16 @@ export class SeedLoader {
       [...metadata.topicsByName].map(([name, { partitions }]) => [name, partitions.size]),
     )
     const merged = mergeConfigs(seeds, filled)
-    const changes: string[] = []
     const warnings: string[] = []
     try {
       for (const [name, each] of merged) await this.#validateMerged(name, each)
       for (const [name, each] of merged) {
-        changes.push(...(await this.#applyMerged(name, this.#retainingPart(name, each))))
+        warnings.push(...(await this.#applyMerged(name, this.#raisedLimits(name, each))))
       }
       for (const seed of seeds) {
         const absent = {
           ...seed,
-          topics: withoutConfigs(seed, merged),
+          topics: withOwnConfigs(seed, merged),
           ...(seed.skipsExistingTopics && {
             topics: without(seed.topics, new Set(metadata.topicsByName.keys())),
           }),
@@ -121,14 +120,14 @@ export class SeedLoader {
         )
         tracker?.finish(seed, fitted.deferred, this.options.nowMs())
       }
-      for (const [name, each] of merged) changes.push(...(await this.#applyMerged(name, each)))
+      for (const [name, each] of merged) warnings.push(...(await this.#applyMerged(name, each)))
     } catch (error) {
-      // These changes remain, and the next start would not report them.
-      if (error instanceof Error) error.message = [error.message, ...changes].join('; ')
+      // The changes so far remain, and the next start would not report them.
+      if (error instanceof Error) error.message = [error.message, ...warnings].join('; ')
       throw error
     }
     applied.save()
-    return [...changes, ...warnings]
+    return warnings
   }
 
   async #validateMerged(topic: string, { configs, locate }: MergedConfigs): Promise<void> {
@@ -138,13 +137,13 @@ export class SeedLoader {
     )
   }
 
-  /** Returns those of the merged configs that retain more records than the topic's current values. */
-  #retainingPart(topic: string, { configs, locate }: MergedConfigs): MergedConfigs {
+  /** Returns the merged retention limits that are higher than the topic's current ones. */
+  #raisedLimits(topic: string, { configs, locate }: MergedConfigs): MergedConfigs {
     const current = this.#configs(topic, null)
-    const retaining = [...configTexts(configs)].filter(([name, value]) =>
-      retainsMore(name, current(name) ?? value, value),
+    const raised = [...configTexts(configs)].filter(([name, value]) =>
+      raisesRetention(name, current(name) ?? value, value),
     )
-    return { configs: Object.fromEntries(retaining), locate }
+    return { configs: Object.fromEntries(raised), locate }
   }
 
   /** @returns warnings */

@@ -231,10 +231,10 @@ t.test('the configs of several seeds take effect together', async (t) => {
   machine.write(override('groups: { g: { offsets: { absent: 1 } } }'))
   t.match(await machine.run('a', 'up'), {
     exitCode: 1,
-    stderr: /absent.*retention.ms .* to 31536000000/,
+    stderr: /absent.*retention.ms .* to 31536000000.*cleanup.policy .* from compact to delete/,
   })
   machine.write(override())
-  t.match((await machine.run('a', 'up')).stderr, /cleanup.policy .* from compact to delete/)
+  t.match(await machine.run('a', 'up'), { exitCode: 0, stderr: '' })
   t.equal(await countRecords(machine), 2)
 })
 
@@ -283,14 +283,9 @@ t.test('an invalid config among those of several seeds names its file', async (t
   t.match(stderr, /samsa\.config\.yaml.*compaction\.lag\.ms/)
 })
 
-t.test('a failed start leaves no merged config that can delete records', async (t) => {
+t.test('a failed start leaves no shorter retention of several seeds', async (t) => {
   const configured = (topic: string, configs: string) => `${topic}: { configs: { ${configs} } }`
-  const stricter = [
-    'retention.ms: 1000',
-    'retention.bytes: 0',
-    'cleanup.policy: compact',
-    'delete.retention.ms: 1',
-  ]
+  const stricter = 'retention.ms: 1000, retention.bytes: 0'
   const failures = [
     'groups: { g: { offsets: { absent: 1 } } }',
     `topics: { ${configured('other', 'segment.ms: soon')} }`,
@@ -299,7 +294,7 @@ t.test('a failed start leaves no merged config that can delete records', async (
   await using machine = new Machine(t, {
     [A]: project(KEEP),
     'a/tune.yaml': `topics: { ${tuned.join(', ')} }`,
-    'a/strict.yaml': `topics: { ${configured('orders', stricter.join(', '))} }`,
+    'a/strict.yaml': `topics: { ${configured('orders', stricter)} }`,
   })
   const configs = async () => (await machine.run('a', 'topics describe orders')).stdout
   await machine.run('a', 'up')
@@ -314,10 +309,10 @@ t.test('a failed start leaves no merged config that can delete records', async (
         'a/broken.yaml': failure,
       })
       const failed = await machine.run('a', 'start --background')
-      t.match(failed, { exitCode: 1, stderr: /^(?!.*The seed changed).*broken\.yaml/s }, order)
+      t.match(failed, { exitCode: 1, stderr: /^(?!.*changed retention).*broken\.yaml/s }, order)
       machine.write({ [A]: project(KEEP) })
       await machine.run('a', 'start --background')
-      t.notMatch(await configs(), /retention\.|cleanup\.policy/)
+      t.notMatch(await configs(), /retention\./)
       t.equal(await countRecords(machine), 2)
     }
   }
@@ -325,7 +320,33 @@ t.test('a failed start leaves no merged config that can delete records', async (
   machine.write({ [A]: `port: 0\nconfig: { ${KEEP} }\nseed: [strict.yaml, tune.yaml]` })
   t.match(await machine.run('a', 'start --background'), {
     exitCode: 0,
-    stderr: /strict\.yaml: The seed changed cleanup\.policy .* will delete/,
+    stderr: /strict\.yaml: The seed changed retention\.ms .* will delete/,
   })
-  t.match(await configs(), /cleanup\.policy\W+compact/)
+  t.match(await configs(), /retention\.ms\W+1000/)
+})
+
+t.test('any other config takes effect with the first seed that has its final value', async (t) => {
+  const topic = (configs: string) => `topics: { orders: { configs: { ${configs} } } }`
+  await using machine = new Machine(t, {
+    [A]: project(KEEP),
+    'a/first.yaml': topic(
+      'cleanup.policy: compact, max.message.bytes: 2000000, delete.retention.ms: 1',
+    ),
+    'a/broken.yaml': 'groups: { g: { offsets: { absent: 1 } } }',
+    'a/last.yaml': topic(
+      'cleanup.policy: compact, delete.retention.ms: 2, min.compaction.lag.ms: 3',
+    ),
+  })
+  await machine.run('a', 'up')
+  await writeOldRecords(machine, 10)
+  await machine.run('a', 'down')
+  // Only the policy protects the records from the default retention.
+  machine.write({ [A]: 'port: 0\nseed: [first.yaml, broken.yaml, last.yaml]' })
+  t.match(await machine.run('a', 'start --background'), { exitCode: 1, stderr: /absent/ })
+  machine.write({ [A]: 'port: 0' })
+  await machine.run('a', 'start --background')
+  const { stdout } = await machine.run('a', 'topics describe orders')
+  t.match(stdout, /cleanup\.policy\W+compact/)
+  t.match(stdout, /max\.message\.bytes\W+2000000/)
+  t.notMatch(stdout, /delete\.retention\.ms|min\.compaction\.lag\.ms/)
 })
