@@ -97,7 +97,18 @@ export class BrokerNode {
     this.nodeId = Number(this.#properties.get('node.id'))
     this.address = new AdvertisedAddress(this.nodeId)
     const mayReadLogs = (): boolean => !options.disk.hasFaults
-    this.history = new ClientHistory(this.nodeId, options.clocks.clocks.pacing, mayReadLogs)
+    this.history = new ClientHistory(
+      this.nodeId,
+      options.clocks.clocks.pacing,
+      mayReadLogs,
+      (nameOrId) => this.findTopic(nameOrId),
+    )
+  }
+
+  /** Returns undefined if the topic does not exist, or the broker is not running. */
+  findTopic(nameOrId: string): TopicImage | undefined {
+    const metadata = this.#running?.services.metadata
+    return metadata?.topicsById.get(nameOrId) ?? metadata?.topicsByName.get(nameOrId)
   }
 
   get clocks(): MovableClocks {

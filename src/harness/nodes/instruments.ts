@@ -175,9 +175,7 @@ export class Instruments implements NodeInstruments {
 
   #findTopic(nameOrId: string): TopicImage | undefined {
     for (const node of this.instrumented.nodes) {
-      if (!node.isRunning) continue
-      const { topicsById, topicsByName } = node.running.services.metadata
-      const topic = topicsById.get(nameOrId) ?? topicsByName.get(nameOrId)
+      const topic = node.findTopic(nameOrId)
       if (topic !== undefined) return topic
     }
     return undefined

@@ -32,6 +32,7 @@ import {
   FetchSessions,
   type FetchTracker,
   type FetchTracking,
+  type TopicLookup,
 } from './fetch-tracker.js'
 import { MemberHistories } from './member-history.js'
 import { type RejectedBatch, RejectedWrites } from './rejected-writes.js'
@@ -74,6 +75,7 @@ export class ClientHistory implements RequestObserver {
     readonly nodeId: number,
     private readonly clock: Clock,
     readonly mayReadLogs: () => boolean = () => true,
+    private readonly findTopic: TopicLookup = () => undefined,
   ) {
     this.origin = { event: 'start', atMs: clock.monotonicMs() }
   }
@@ -118,6 +120,7 @@ export class ClientHistory implements RequestObserver {
     if (connection.clientId === '' && clientId) connection.clientId = bounded(clientId)
     if (isFetch) {
       this.#sessions.requested(connection.fetches, request as FetchRequest, this.tracking)
+      connection.fetches.convertTopics(request as FetchRequest, this.findTopic)
       connection.addFetchRequest(request as FetchRequest, this.tracking)
     } else connection.lookups.addRequest(apiKey, request, connection.lastMs)
   }

@@ -37,11 +37,11 @@ export class FetchPosition {
   #current: FetchRun | undefined
 
   /**
-   * @param topic a name or an id, depending on the version of the request
+   * @param topic a name or an id, depending on the version of the latest request
    * @param firstAt the time of the first fetch
    */
   constructor(
-    readonly topic: string,
+    public topic: string,
     readonly partition: number,
     readonly firstAt: number,
   ) {}

@@ -12,6 +12,8 @@ export interface TopicIdentity {
   readonly id: string
 }
 
+export type TopicLookup = (nameOrId: string) => TopicIdentity | undefined
+
 export interface FetchTracking extends RequestOrder {
   /** Further partitions of a connection are not recorded. */
   readonly maxPartitions: number
@@ -48,6 +50,21 @@ export class FetchTracker {
     this.usesTopicIds = usesTopicIds
     for (const { topic, partition, offset, isFetched } of positions) {
       if (isFetched) this.#move(topic, partition, offset, tracking)
+    }
+  }
+
+  /**
+   * Keeps the positions of a client that changes between topic names and ids. Java's consumer uses names while its
+   * metadata lacks the ids, as after a disconnection. Must be called before {@link requested}.
+   */
+  convertTopics({ topics: [first] }: FetchRequest, findTopic: TopicLookup): void {
+    if (first === undefined || this.usesTopicIds === (first.topicId !== ZERO_UUID)) return
+    this.usesTopicIds = !this.usesTopicIds
+    this.#byTopic.clear()
+    for (const position of this.positions) {
+      const topic = findTopic(position.topic)
+      if (topic !== undefined) position.topic = this.usesTopicIds ? topic.id : topic.name
+      this.#index(position)
     }
   }
 
@@ -144,10 +161,14 @@ export class FetchTracker {
       return undefined
     }
     const position = new FetchPosition(bounded(topic), partition, tracking.now)
-    const known = this.#byTopic.get(position.topic) ?? new Map<number, FetchPosition>()
-    this.#byTopic.set(position.topic, known.set(partition, position))
+    this.#index(position)
     this.positions.push(position)
     return position
+  }
+
+  #index(position: FetchPosition): void {
+    const known = this.#byTopic.get(position.topic) ?? new Map<number, FetchPosition>()
+    this.#byTopic.set(position.topic, known.set(position.partition, position))
   }
 }
 

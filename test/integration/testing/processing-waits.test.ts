@@ -6,6 +6,7 @@ import { SkippedRecordsError, startBroker } from '../../../src/index.js'
 import { Fixture } from '../../support/broker-fixture.js'
 import { disconnectPermanently } from '../../support/clients/kafkajs.js'
 import { ShareMember } from '../../support/share-member.js'
+import { until } from '../../support/until.js'
 
 const seed = { topics: { orders: { records: [{ value: 'seeded' }] }, payments: {}, receipts: {} } }
 const NOW = { timeoutMs: 0 }
@@ -271,3 +272,45 @@ t.test('a share group is not idle before its first fetch', async (t) => {
   await member.fetch()
   await rejected
 })
+
+// Java's consumer fetches by name while its metadata lacks the topic ids, as after a disconnection.
+for (const versions of [
+  [12, 17],
+  [17, 12],
+]) {
+  t.test(`a consumer with Fetch versions ${versions} has not skipped its record`, async (t) => {
+    const fixture = await Fixture.start(t, { seed: { topics: { orders: {} } } })
+    const { broker } = fixture
+    const [coordinator, reader] = [fixture.client(), fixture.client()]
+    const metadata = { topics: [{ name: 'orders' }], allowAutoTopicCreation: false }
+    const { topicId } = (await reader.request('Metadata', 12, metadata)).topics[0]
+    await coordinator.request('FindCoordinator', 4, { keyType: 0, coordinatorKeys: ['g'] })
+    const member = { groupId: 'g', memberId: 'm', memberEpoch: 0 }
+    await until(async () => {
+      const { memberEpoch, assignment } = await coordinator.request('ConsumerGroupHeartbeat', 1, {
+        ...member,
+        rebalanceTimeoutMs: 60_000,
+        subscribedTopicNames: ['orders'],
+        topicPartitions: [],
+      })
+      member.memberEpoch = memberEpoch
+      return assignment?.topicPartitions.length > 0
+    }, 'the assignment')
+    await broker.topic('orders').produce('a')
+    for (const [i, version] of versions.entries()) {
+      const partition = { partition: 0, fetchOffset: Math.min(i, 1), partitionMaxBytes: 1000 }
+      const topics = [{ topic: 'orders', topicId, partitions: [partition] }]
+      const limits = { maxWaitMs: 0, minBytes: 1 }
+      await reader.request('Fetch', version, { ...limits, topics, forgottenTopicsData: [] })
+    }
+    await t.rejects(broker.waitForProcessed('g', NOW), /a lag of 1: nothing committed/)
+    const partitions = [{ partitionIndex: 0, committedOffset: 1n, committedMetadata: '' }]
+    await coordinator.request('OffsetCommit', 9, {
+      ...member,
+      generationIdOrMemberEpoch: member.memberEpoch,
+      topics: [{ name: 'orders', partitions }],
+    })
+    await broker.waitForProcessed('g')
+    t.notMatch(await broker.report(), /skipped/)
+  })
+}
