@@ -2,7 +2,13 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import type { Clock } from '../time/clock.js'
 import { signalGroup } from './process-tree.js'
 import { HAS_SIGNALS } from './processes.js'
-import { childIgnoresHangup, RELAYED_SIGNALS, relaySignals, SAME_SIGNAL_MS } from './signals.js'
+import {
+  childIgnoresHangup,
+  noteRelayedSignal,
+  RELAYED_SIGNALS,
+  relaySignals,
+  SAME_SIGNAL_MS,
+} from './signals.js'
 
 /** The probe's exit code is this number plus the index of its signal in `RELAYED_SIGNALS`. */
 const FIRST_EXIT_CODE = 100
@@ -72,7 +78,9 @@ export class SignalRelay {
     // Node can report the child's exit before the signal that has caused it.
     this.#pending = this.#pending.then(async () => {
       const signal = await this.#probe?.receivedSignal()
-      if (signal !== undefined) this.#record(signal, true)
+      if (signal === undefined) return
+      noteRelayedSignal(signal)
+      this.#record(signal, true)
     })
     await this.#pending
     return this.#interruption

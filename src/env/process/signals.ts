@@ -118,6 +118,11 @@ export function relaySignals(listener: (signal: NodeJS.Signals) => void): () => 
   }
 }
 
+/** Notes that the child has received a signal, so that this process does not act on its own copy after the relay. */
+export function noteRelayedSignal(signal: NodeJS.Signals): void {
+  if (STOP_SIGNALS.includes(signal)) stopMs = monotonicMs()
+}
+
 /** The signals of a process that serves until it is stopped. As in Apache Kafka, the first starts a clean shutdown. */
 export class ServerSignals {
   /** Resolves to the exit code when a stop signal arrives. */
@@ -150,11 +155,10 @@ function handle(signals: readonly NodeJS.Signals[]): void {
 
 function receive(signal: NodeJS.Signals): void {
   if (signal === 'SIGHUP' && (relay ? childIgnoresHangup() : ignoresHangup())) return
-  const isStop = STOP_SIGNALS.includes(signal)
   if (relay !== undefined) {
-    if (isStop) stopMs = monotonicMs()
+    noteRelayedSignal(signal)
     relay(signal)
-  } else if (isStop) {
+  } else if (STOP_SIGNALS.includes(signal)) {
     stop(signal)
   }
 }

@@ -1,7 +1,10 @@
 // `samsa exec -- COMMAND` behaves as COMMAND does.
 
+import { spawn } from 'node:child_process'
+import events from 'node:events'
 import fs from 'node:fs'
 import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import t, { type Test } from 'tap'
 import { skipUnlessLinux } from '../../support/platform.js'
 import { ciOrSoak } from '../../support/soak.js'
@@ -70,3 +73,13 @@ t.test("Ctrl-C ends a script's background job, and prints no report", LINUX, asy
   t.equal(job.end, 130)
   t.notMatch(job.output, /report|warning/)
 })
+
+t.test(
+  "a signal that Node dispatches late does not replace the command's code",
+  LINUX,
+  async (t) => {
+    const program = fileURLToPath(new URL('late-signal.js', import.meta.url))
+    const child = spawn(process.execPath, [program], { detached: true, stdio: 'ignore' })
+    t.strictSame(await events.once(child, 'exit'), [130, null])
+  },
+)
