@@ -10,6 +10,7 @@ const nodeDependent = [
   'unit/security',
   'unit/console',
   'integration/console',
+  'integration/testing/throwing-host',
 ]
 const inProcess = ['compat/kafkajs', 'unit', 'integration', 'crash/every-byte']
 const apacheKafka = ['java', 'maven', 'kafka']
@@ -49,6 +50,7 @@ const slowIntegration = [
   'integration/testing/missing-data',
   'integration/testing/security/secured-broker',
   'integration/testing/share-groups',
+  'integration/testing/throwing-host',
 ]
 /** Integration tests that have a part of their own. */
 const integrationParts = [

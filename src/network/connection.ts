@@ -76,6 +76,7 @@ interface InFlight {
  * dispatched, so several may wait for their writes concurrently.
  */
 export class Connection implements SocketListener, LargeRequestReader {
+  readonly borrowsBytes = true
   lastActiveMs: number
   readonly #frames: FrameReader
   /** Undefined on listeners without SASL. */
@@ -158,10 +159,6 @@ export class Connection implements SocketListener, LargeRequestReader {
       this.#isEnding = true
     }
     this.advance()
-  }
-
-  nextBuffer(): Buffer | undefined {
-    return this.#isEnding ? undefined : this.#frames.unfilled
   }
 
   onDrain(): void {

@@ -53,15 +53,6 @@ export class FrameReader {
     return this.#partial.subarray(0, this.#receivedBytes)
   }
 
-  /**
-   * The rest of the incomplete frame's buffer, once it has its final size. A chunk that has been read into its start
-   * is not copied.
-   */
-  get unfilled(): Buffer | undefined {
-    if (this.expectedBytes === 0 || this.#partial.length < this.#totalBytes) return undefined
-    return this.#partial.subarray(this.#receivedBytes)
-  }
-
   /** Allocates memory for the whole incomplete frame. */
   reserve(): void {
     if (this.expectedBytes > 0 && this.#partial.length < this.#totalBytes)
@@ -114,11 +105,7 @@ export class FrameReader {
     if (received > this.#partial.length) {
       this.#grow(Math.min(this.#totalBytes, Math.max(GROWTH * received, MIN_PARTIAL_BYTES)))
     }
-    const partial = this.#partial
-    const isInPlace =
-      chunk.byteOffset + from === partial.byteOffset + this.#receivedBytes &&
-      chunk.buffer === partial.buffer
-    if (!isInPlace) chunk.copy(partial, this.#receivedBytes, from, to)
+    chunk.copy(this.#partial, this.#receivedBytes, from, to)
     this.#receivedBytes = received
   }
 

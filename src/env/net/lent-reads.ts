@@ -4,13 +4,14 @@ import { RUNTIME } from '../process/runtime.js'
 import type { SocketListener } from './network.js'
 
 const SHARED_BYTES = 128 * 1024
-/** A smaller buffer of the listener would cost more in system calls than it saves in copying. */
-const MIN_DIRECT_BYTES = 32 * 1024
 
 /** The undocumented part of a TCP handle that implements the `onread` option, which only client sockets have. */
 interface ReadingHandle {
-  /** Called after each read, with the memory that Node has allocated for it. Returns the buffer for the next read. */
-  onread(memory?: ArrayBufferLike): Buffer | undefined
+  /**
+   * Called after each read, with the memory that Node has allocated for it. It must return nothing: Node would read
+   * into a returned buffer next, but discards that value if any callback of the following tick throws.
+   */
+  onread(memory?: ArrayBufferLike): void
   useUserBuffer(buffer: Buffer): void
 }
 
@@ -29,46 +30,32 @@ const canSkipStream = (socket: net.Socket): boolean =>
   socket.push === Readable.prototype.push
 
 /**
- * Reads a plaintext socket into reused buffers, and lends them to a listener that has `nextBuffer`. Otherwise, Node
- * allocates up to 64 KB for each read.
+ * Reads a plaintext socket into one shared buffer, and lends it to the listener. Otherwise, Node allocates up to 64 KB
+ * for each read. If the runtime does not support this, all data arrives through the stream.
  *
  * The socket remains an ordinary stream, which must already forward its events to the listener. The stream reports the
  * end and errors, and gets a copy of the data while it is paused or while another program observes it.
- *
- * @returns false if the runtime does not support this, so that all data arrives through the stream
  */
-export function lendReads(socket: net.Socket, listener: SocketListener): boolean {
+export function lendReads(socket: net.Socket, listener: SocketListener): void {
   const handle = readingHandleOf(socket)
-  if (handle === undefined) return false
+  if (handle === undefined) return
   shared ??= Buffer.allocUnsafeSlow(SHARED_BYTES)
-  const small = shared
+  const target = shared
   const readIntoStream = handle.onread
-  let target = small
   let { bytesRead } = socket
 
   handle.useUserBuffer(target)
   handle.onread = (memory) => {
     const length = socket.bytesRead - bytesRead
     bytesRead += length
-    if (length === 0 || memory !== undefined) return readIntoStream.call(handle, memory)
+    if (length === 0 || memory !== undefined) {
+      readIntoStream.call(handle, memory)
+      return
+    }
     const bytes = target.subarray(0, length)
-    target = small
-    if (!canSkipStream(socket)) {
-      readIntoStream.call(handle, new Uint8Array(bytes).buffer)
-      return target
-    }
-    try {
-      listener.onData(bytes)
-    } catch (error) {
-      // Without a return value, the handle would keep a buffer that the listener may have released.
-      socket.destroy()
-      throw error
-    }
-    const own = listener.nextBuffer!()
-    if (own !== undefined && own.length >= MIN_DIRECT_BYTES && canSkipStream(socket)) target = own
-    return target
+    if (canSkipStream(socket)) listener.onData(bytes)
+    else readIntoStream.call(handle, new Uint8Array(bytes).buffer)
   }
-  return true
 }
 
 function readingHandleOf(socket: net.Socket): ReadingHandle | undefined {

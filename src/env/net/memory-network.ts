@@ -38,8 +38,8 @@ export class MemoryNetwork {
   /** Returns the latency of data that is sent now, in ms. */
   latencyMs: (from: string, to: string) => number = () => 1
   /**
-   * If set, a listener that borrows its bytes receives them as from a real socket: in its own buffer, or in pieces of
-   * this size that are overwritten when it returns.
+   * If set, a listener that borrows its bytes receives them as from a real socket: in pieces of this size, which are
+   * overwritten when it returns.
    */
   lentBytes: number | undefined
   /** If set, new sockets can send file regions. */
@@ -229,8 +229,6 @@ class MemorySocket implements NetworkSocket {
   peer: MemorySocket | undefined
   #listener: SocketListener | undefined
   readonly #arrived: Packet[] = []
-  /** The listener's buffer for the next read. */
-  #nextBuffer: Buffer | undefined
   #isLending = false
   #isPaused = false
   /** {@link end} is waiting for a region. */
@@ -347,7 +345,7 @@ class MemorySocket implements NetworkSocket {
         this.#hasPeerEnded = true
         listener.onEnd()
         if (this.#hasEnded) this.#close()
-      } else if (listener.nextBuffer && this.link.network.lentBytes !== undefined) {
+      } else if (listener.borrowsBytes && this.link.network.lentBytes !== undefined) {
         this.#lend(packet, listener)
       } else listener.onData(packet)
     }
@@ -355,16 +353,12 @@ class MemorySocket implements NetworkSocket {
 
   /** Delivers as much of a packet as fits into one buffer. */
   #lend(packet: Buffer, listener: SocketListener): void {
-    const own = this.#nextBuffer
-    const piece = packet.subarray(0, own?.length ?? this.link.network.lentBytes)
-    const { length } = piece
-    own?.set(piece)
-    if (length < packet.length) this.#arrived.unshift(packet.subarray(length))
+    const piece = packet.subarray(0, this.link.network.lentBytes)
+    if (piece.length < packet.length) this.#arrived.unshift(packet.subarray(piece.length))
     this.#isLending = true
-    listener.onData(own?.subarray(0, length) ?? piece)
+    listener.onData(piece)
     this.#isLending = false
     piece.fill(POISON)
-    this.#nextBuffer = listener.nextBuffer!()
   }
 
   #close(): void {

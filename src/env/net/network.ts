@@ -35,15 +35,10 @@ export interface SocketListener {
    * alert; {@link onClose} follows when the client disconnects.
    */
   onInsecure?(error: NetworkError): void
-  /** Receives data. The listener owns the buffer, unless it has {@link nextBuffer}. */
+  /** Receives data. The listener owns the buffer, unless it {@link borrowsBytes}. */
   onData(bytes: Buffer): void
-  /**
-   * Returns where the listener would copy the next bytes, if it knows. The socket may read them into that buffer,
-   * which must remain unused until the next call of {@link onData}.
-   *
-   * A listener with this method only borrows the bytes of `onData`: they may be overwritten as soon as it returns.
-   */
-  nextBuffer?(): Buffer | undefined
+  /** Whether the bytes of {@link onData} may be overwritten as soon as it returns. */
+  readonly borrowsBytes?: boolean | undefined
   /** Reports that a backlog of writes has been passed to the operating system. */
   onDrain(): void
   /** Reports a file region that cannot be sent. The socket then closes, because its data is incomplete. */

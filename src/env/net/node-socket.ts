@@ -87,10 +87,11 @@ export class NodeSocket implements NetworkSocket {
   start(listener: SocketListener): void {
     this.#listener = listener
     const { socket } = this
-    if (listener.nextBuffer === undefined) forwardEvents(socket, listener)
-    else {
+    if (listener.borrowsBytes) {
       forwardEvents(socket, freeingChunks(socket, listener))
       lendReads(socket, listener)
+    } else {
+      forwardEvents(socket, listener)
     }
     socket.resume()
   }

@@ -107,7 +107,7 @@ class PausableSocket implements NetworkSocket {
       onSecured: (certificate) => listener.onSecured?.(certificate),
       onInsecure: (error) => listener.onInsecure?.(error),
       onData: (bytes) => listener.onData(bytes),
-      ...(listener.nextBuffer && { nextBuffer: () => listener.nextBuffer!() }),
+      borrowsBytes: listener.borrowsBytes,
       onDrain: () => listener.onDrain(),
       onEnd: () => listener.onEnd(),
       onClose: () => {

@@ -39,13 +39,11 @@ async function borrowing(t: Teardown, prepare: (socket: Socket) => void = () => 
     frames: [] as Buffer[],
     events: [] as string[],
     memory: new Set<ArrayBufferLike>(),
-    readsInPlace: 0,
     afterData: (): void => {},
   }
   socket.start({
     onData: (bytes) => {
       seen.memory.add(bytes.buffer)
-      if (bytes.buffer === reader.unfilled?.buffer) seen.readsInPlace++
       reader.push(bytes, (frame) => {
         seen.frames.push(Buffer.from(frame))
         pool.release(frame)
@@ -53,7 +51,7 @@ async function borrowing(t: Teardown, prepare: (socket: Socket) => void = () => 
       reader.reserve()
       seen.afterData()
     },
-    nextBuffer: () => reader.unfilled,
+    borrowsBytes: true,
     onDrain: () => {},
     onEnd: () => void seen.events.push('end'),
     onClose: () => void seen.events.push('close'),
@@ -160,8 +158,7 @@ t.test('this version of Node reuses buffers', skipUnlessLinux('uses the stream')
     client.write(sized(Buffer.from('small')))
     await until(() => seen.frames.length === count)
   }
-  t.equal(seen.memory.size, 1, 'small frames arrive in one buffer')
   client.write(sized(NOISE.subarray(0, MAX_FRAME_BYTES)))
   await until(() => seen.frames.length === 4)
-  t.ok(seen.readsInPlace > 0, 'a large frame is read into its own buffer')
+  t.equal(seen.memory.size, 1, 'all frames arrive in one buffer')
 })

@@ -220,7 +220,6 @@ function inMemory() {
 t.test('the in-memory network overwrites the bytes that it has lent', async (t) => {
   const { network, listenerOf, settle } = inMemory()
   network.lentBytes = 3
-  const own = Buffer.alloc(4)
   const borrowed: Buffer[] = []
   const listener = listenerOf('there')
   const { address } = await network.machine('there').listen('', 0, (socket) =>
@@ -230,19 +229,18 @@ t.test('the in-memory network overwrites the bytes that it has lent', async (t) 
         listener.onData(bytes)
         borrowed.push(bytes)
       },
-      nextBuffer: () => (borrowed.length === 1 ? own : undefined),
+      borrowsBytes: true,
     }),
   )
   const connecting = network.machine('here').connect('there', address.port)
   await settle()
   const socket = await connecting
   socket.write([Buffer.from('abcdefgh')])
-  t.strictSame(await settle(), ['there: abc', 'there: defg', 'there: h'])
+  t.strictSame(await settle(), ['there: abc', 'there: def', 'there: gh'])
   t.strictSame(
     borrowed.map((bytes) => bytes.toString('hex')),
-    ['dbdbdb', own.toString('hex'), 'db'],
+    ['dbdbdb', 'dbdbdb', 'dbdb'],
   )
-  t.equal(`${own}`, 'defg', "the listener's own buffer keeps its bytes")
 })
 
 t.test('the in-memory network behaves like the system network', async (t) => {
