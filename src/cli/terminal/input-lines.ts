@@ -1,3 +1,4 @@
+import { dispatchPendingSignals } from '../../env/process/signals.js'
 import { lineChunks, splitLines } from '../../util/text.js'
 import { inputBytes } from './terminal.js'
 
@@ -19,7 +20,9 @@ export async function* inputLines(
 ): AsyncGenerator<readonly Buffer[]> {
   for await (const { lines, isUnterminated } of lineChunks(byteStrings(input), maxLineBytes)) {
     const texts = splitLines(lines)
-    if (!isUnterminated) texts.pop()
+    // Ctrl-C also ends the writer of a pipe, often within a line. The caller must learn of that signal first.
+    if (isUnterminated) await dispatchPendingSignals()
+    else texts.pop()
     yield texts.map((text) => Buffer.from(text, 'latin1'))
   }
 }

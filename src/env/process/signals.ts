@@ -176,10 +176,15 @@ function stop(signal: NodeJS.Signals): void {
   for (const listener of [...stopListeners]) listener(exitCode)
 }
 
+/** Resolves when Node has dispatched the signals that this process has already received. */
+export function dispatchPendingSignals(): Promise<void> {
+  // Only the second callback is certain to follow a poll for events.
+  return new Promise((resolve) => setImmediate(() => setImmediate(() => resolve())))
+}
+
 /** Like {@link exitProcess}, but first lets Node dispatch a signal that arrived during synchronous work. */
 export function exitAfterPendingSignals(status: ExitStatus): void {
-  // Only the second callback is certain to follow a poll for events.
-  setImmediate(() => setImmediate(() => exitProcess(status)))
+  void dispatchPendingSignals().then(() => exitProcess(status))
 }
 
 /** Ends the process with this status, or by the signal that has interrupted it. */

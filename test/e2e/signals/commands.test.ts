@@ -1,5 +1,7 @@
 // An interrupted command ends as sleep does, after it has reported its result.
 
+import fs from 'node:fs'
+import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import { startBroker } from '../../../src/index.js'
 import type { Files } from '../../support/files.js'
@@ -176,6 +178,70 @@ t.test(
     t.match(job.output, /interrupted after \d+ records?, .* reader may not have processed/)
   },
 )
+
+/**
+ * Imitates a busy machine. The signal arrives with the end of the input, and then the process is so slow that it reads
+ * the broker's response to a request before Node dispatches the signal.
+ */
+const signalAtEndOfInput = (
+  signal: string,
+): string => `const { prototype } = require('stream').Readable
+  const { push } = prototype
+  prototype.push = function (...args) {
+    if (args[0] === null && this.fd === 0) {
+      process.kill(process.pid, '${signal}')
+      setImmediate(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 300))
+    }
+    return push.apply(this, args)
+  }`
+
+for (const signal of ['SIGINT', 'SIGTERM']) {
+  t.test(`produce omits half a line after ${signal}`, LINUX, async (t) => {
+    const topic = `topic-${topics++}`
+    await broker.seed({ topics: { [topic]: { partitions: 1 } } })
+    const script = `mkfifo gate; { printf 'whole\\nhal'; cat gate; } | NODE_OPTIONS=--require=./late.cjs "$@"`
+    const command = [...SAMSA, 'produce', topic, '-b', broker.bootstrapServers]
+    const files = { 'late.cjs': signalAtEndOfInput(signal) }
+    const job = new Job(t, TERMINATED, ['bash', '-c', script, '-', ...command], files)
+    await broker.waitForMessages(topic, 1, { timeoutMs: 60_000 })
+    await job.settle()
+    fs.writeFileSync(join(job.directory, 'gate'), '')
+    await job.ended()
+    const records = await broker.topic(topic).records()
+    t.strictSame(
+      records.map(({ value }) => `${value}`),
+      ['whole'],
+    )
+    t.match(job.output, /interrupted.*1 of the records/s)
+  })
+}
+
+t.test('the terminal of a script with a background command closes', LINUX, async (t) => {
+  const situation = { ...once, signal: 'SIGHUP', target: 'terminal', caller: 'direct' } as const
+  await broker.seed({ topics: { background: { records: [{ value: 'first' }] } } })
+  const consume = [...SAMSA, 'consume', 'background', '-b', broker.bootstrapServers]
+  const exec = [...SAMSA, 'exec', '--', 'sh', '-c', 'echo first; exec sleep 300']
+  // A script gives its background commands /dev/null as stdin.
+  const afterHangup = async (t: Test, command: string[], redirection: string) => {
+    const job = new Job(t, situation, ['bash', '-c', `"$@" ${redirection} & wait`, '-', ...command])
+    await until(() => job.read('out.log').includes('first'), 'the command to start')
+    await job.interrupt()
+    return job
+  }
+  for (const command of [consume, exec]) {
+    t.test(`${command[2]} keeps running if no stream is the terminal, until SIGTERM`, async (t) => {
+      const job = await afterHangup(t, command, '> out.log 2>&1')
+      t.equal(job.end, 'SIGHUP')
+      t.ok(job.processes.length > 0)
+      job.signalGroup('SIGTERM')
+      await job.ended()
+    })
+    t.test(`${command[2]} ends if stderr is the terminal`, async (t) => {
+      const job = await afterHangup(t, command, '> out.log')
+      await t.resolves(job.ended())
+    })
+  }
+})
 
 t.test('the tap still exits with 0', LINUX, async (t) => {
   const command = [...SAMSA, 'tap', '--upstream', broker.bootstrapServers]

@@ -83,6 +83,10 @@ export class Job {
     }
   }
 
+  signalGroup(signal: NodeJS.Signals): void {
+    process.kill(-this.#pid!, signal)
+  }
+
   /** Waits until every thread sleeps in several samples in a row, and the shell has reported everything. */
   async settle(): Promise<void> {
     let samples = 0
