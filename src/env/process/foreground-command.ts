@@ -86,7 +86,10 @@ export async function runInForeground(
   )
   const interruption = await relay.lastInterruption()
   // npm and make do not pass a signal on to all their descendants, and may not wait for them.
-  if (interruption) await endLeftovers(child.pid!, `${RUN_VARIABLE}=${runId}`, interruption, clock)
+  if (interruption) {
+    const isRepeated = (): boolean => relay.isRepeated(interruption)
+    await endLeftovers(child.pid!, `${RUN_VARIABLE}=${runId}`, interruption, clock, isRepeated)
+  }
   await Promise.all([relay.close(), releaseWatchdog()])
   return { status, wasInterrupted: interruption !== undefined }
 }

@@ -4,13 +4,17 @@ import type { Interruption } from './signal-relay.js'
 
 const POLL_MS = 50
 /** Maximum time in ms for the processes to clean up. Slower ones keep running. */
-const CLEANUP_MS = 10_000
-/** The bits of SIGINT and SIGQUIT in a signal mask. A script's shell makes its background jobs ignore both. */
-const KEYBOARD_SIGNALS = 0b110n
+export const CLEANUP_MS = 10_000
+/** The bits in a signal mask of the signals that a script's shell makes its background jobs ignore. */
+const KEYBOARD_SIGNALS: Partial<Record<NodeJS.Signals, bigint>> = {
+  SIGINT: 0b010n,
+  SIGQUIT: 0b100n,
+}
 
 interface Leftover {
   readonly pid: number
-  readonly ignoresKeyboard: boolean
+  /** A signal mask. */
+  readonly ignoredSignals: bigint
 }
 
 /**
@@ -18,22 +22,25 @@ interface Leftover {
  * reached. It spares daemons, which have their own process group. It needs Linux.
  *
  * @param variable `NAME=VALUE`, which only the command's descendants have inherited
+ * @param isRepeated tests whether a further signal has arrived, which ends the wait
  */
 export async function endLeftovers(
   commandPid: number,
   variable: string,
   { signal, reachedGroup }: Interruption,
   clock: Clock,
+  isRepeated: () => boolean,
 ): Promise<void> {
   if (!fs.existsSync('/proc/self/stat')) return
   const groups = [groupOf('self'), commandPid]
-  const isKeyboardSignal = signal === 'SIGINT' || signal === 'SIGQUIT'
-  const wasReached = ({ ignoresKeyboard }: Leftover): boolean =>
-    reachedGroup && !(isKeyboardSignal && ignoresKeyboard)
+  const signalBit = KEYBOARD_SIGNALS[signal] ?? 0n
+  const wasReached = ({ ignoredSignals }: Leftover): boolean =>
+    reachedGroup && (ignoredSignals & signalBit) === 0n
   const find = (): Leftover[] => findLeftovers(groups, variable)
   const deadlineMs = clock.monotonicMs() + CLEANUP_MS
   const waitWhile = async (condition: () => boolean): Promise<void> => {
-    while (condition() && clock.monotonicMs() < deadlineMs) await pause(clock, POLL_MS)
+    while (condition() && clock.monotonicMs() < deadlineMs && !isRepeated())
+      await pause(clock, POLL_MS)
   }
   // A cleanup may still need the others, such as a server in the background.
   await waitWhile(() => find().some(wasReached))
@@ -49,8 +56,7 @@ function findLeftovers(groups: readonly number[], variable: string): Leftover[] 
     try {
       if (!groups.includes(groupOf(pid))) continue
       if (!fs.readFileSync(`/proc/${pid}/environ`, 'utf8').split('\0').includes(variable)) continue
-      const ignoresKeyboard = (ignoredSignals(pid) & KEYBOARD_SIGNALS) === KEYBOARD_SIGNALS
-      found.push({ pid: Number(pid), ignoresKeyboard })
+      found.push({ pid: Number(pid), ignoredSignals: ignoredSignalsOf(pid) })
     } catch {
       // The process has exited, or belongs to another user.
     }
@@ -72,7 +78,7 @@ function groupOf(pid: string): number {
   return Number(stat.slice(stat.lastIndexOf(') ') + 2).split(' ')[2])
 }
 
-function ignoredSignals(pid: string): bigint {
+function ignoredSignalsOf(pid: string): bigint {
   const mask = /^SigIgn:\s*(\w+)$/m.exec(fs.readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]
   return BigInt(`0x${mask ?? 0}`)
 }

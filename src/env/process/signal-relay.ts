@@ -55,6 +55,8 @@ export interface Interruption {
   readonly signal: NodeJS.Signals
   /** Whether the child's whole process group has received it, and not only the child. */
   readonly reachedGroup: boolean
+  /** The monotonic time at which it was relayed. */
+  readonly timeMs: number
 }
 
 /**
@@ -86,6 +88,11 @@ export class SignalRelay {
     return this.#interruption
   }
 
+  /** Tests whether a further interruption has followed, which is not a copy of the same signal. */
+  isRepeated({ timeMs }: Interruption): boolean {
+    return this.#interruption!.timeMs - timeMs > SAME_SIGNAL_MS
+  }
+
   async close(): Promise<void> {
     this.#endRelay()
     await this.#pending
@@ -110,6 +117,7 @@ export class SignalRelay {
   }
 
   #record(signal: NodeJS.Signals, reachedGroup: boolean): void {
-    if (!signal.startsWith('SIGUSR')) this.#interruption = { signal, reachedGroup }
+    if (signal.startsWith('SIGUSR')) return
+    this.#interruption = { signal, reachedGroup, timeMs: this.clock.monotonicMs() }
   }
 }

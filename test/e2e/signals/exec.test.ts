@@ -63,15 +63,39 @@ for (const [situation, mode] of [...FORMER_FAULTS, ...cases(MODES)]) {
   })
 }
 
+const CTRL_C = { ...once, signal: 'SIGINT', target: 'terminal', caller: 'direct' } as const
+
 t.test("Ctrl-C ends a script's background job, and prints no report", LINUX, async (t) => {
-  const situation = { ...once, signal: 'SIGINT', target: 'terminal', caller: 'direct' } as const
   const script = 'trap "exit 130" INT; sleep 300 & sh -c "echo started; exec sleep 300"'
-  const job = new Job(t, situation, [...SAMSA, 'exec', '--', 'sh', '-c', script])
+  const job = new Job(t, CTRL_C, [...SAMSA, 'exec', '--', 'sh', '-c', script])
   await until(() => job.output.includes('started'), 'the script to start')
   await job.interrupt()
   await job.ended()
   t.equal(job.end, 130)
   t.notMatch(job.output, /report|warning/)
+})
+
+t.test('Ctrl-C ends a background service that handles SIGQUIT', LINUX, async (t) => {
+  const command = ['bash', '-c', '"$@" & sleep 300', '-', ...python('program.py'), 'service']
+  const job = new Job(t, CTRL_C, [...SAMSA, 'exec', '--', ...command])
+  await until(() => job.read('events') !== '', 'the service to start')
+  await job.interrupt()
+  await job.ended()
+  t.equal(job.end, 'SIGINT')
+  t.equal(job.read('events'), 'ready\nSIGTERM\n')
+})
+
+t.test('a later Ctrl-C ends the wait for a cleanup, and the background jobs', LINUX, async (t) => {
+  const runner = fileURLToPath(new URL('unlimited-cleanup.js', import.meta.url))
+  const command = ['bash', '-c', 'sleep 300 & exec "$@"', '-', ...python('program.py'), 'parent']
+  const job = new Job(t, CTRL_C, [process.execPath, runner, ...command])
+  await until(() => job.read('events') !== '', 'the program to start')
+  await job.interrupt()
+  t.equal(job.end, undefined)
+  // The signals of the first second count as one.
+  await until(() => job.interrupt().then(() => job.end), 'samsa to end')
+  t.equal(job.end, 'SIGINT')
+  await until(() => job.processes.length === 1, 'only the cleanup to remain')
 })
 
 t.test(

@@ -1,0 +1,16 @@
+// Runs its arguments as samsa exec does, with a clock that stops before the time for a cleanup has passed.
+
+import { runInForeground } from '../../../src/env/process/foreground-command.js'
+import { CLEANUP_MS } from '../../../src/env/process/leftover-processes.js'
+import { exitProcess } from '../../../src/env/process/signals.js'
+import { type Clock, systemClock } from '../../../src/env/time/clock.js'
+
+let endMs = Number.POSITIVE_INFINITY
+process.once('SIGINT', () => {
+  endMs = systemClock.monotonicMs() + CLEANUP_MS / 2
+})
+const clock: Clock = Object.assign(Object.create(systemClock), {
+  monotonicMs: () => Math.min(systemClock.monotonicMs(), endMs),
+})
+const options = { environment: {}, clock, stopRequested: undefined }
+exitProcess((await runInForeground(process.argv.slice(2), options)).status)
