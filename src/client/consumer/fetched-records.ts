@@ -8,7 +8,9 @@ import {
   lastOffset,
   MAGIC_V2,
   magic,
+  maxTimestamp,
   partitionLeaderEpoch,
+  recordsCount,
   type SkipRecord,
   shownRecords,
 } from '../../protocol/records/index.js'
@@ -59,6 +61,9 @@ const failOnDamage: OnDamage = (damage) => {
 /** For callers that only count or sample records. */
 export const ignoreDamage: OnDamage = () => 'read'
 
+/** Receives records that are outside a time range. For a whole batch, the timestamp is the highest. */
+export type OnOmitted = (timestampMs: number, count: number) => void
+
 /** A buffer, the position of a batch in it, and whether the batch belongs to an aborted transaction. */
 export type FetchedBatch = readonly [batch: Buffer, at: number, isAborted: boolean]
 
@@ -81,6 +86,7 @@ export class FetchedRecords {
     private readonly onDamage: OnDamage = failOnDamage,
     private readonly endOffset = Number.POSITIVE_INFINITY,
     private readonly times?: TimeRange,
+    private readonly onOmitted?: OnOmitted,
   ) {
     this.nextOffset = position.offset
     this.leaderEpoch = position.lastEpoch ?? -1
@@ -100,7 +106,7 @@ export class FetchedRecords {
    * @param skips receives only records that would otherwise be yielded
    */
   *records(skips?: SkipRecord): Generator<FetchedRecord> {
-    const { position, endOffset, times } = this
+    const { position, endOffset, times, onOmitted } = this
     const skipsInRange: SkipRecord | undefined =
       skips &&
       ((span) =>
@@ -109,14 +115,13 @@ export class FetchedRecords {
         (times === undefined || isInRange(times, span.timestamp)) &&
         skips(span))
     for (const [batch, at, isAborted] of this.batches()) {
-      if (isAborted || isControl(batch, at)) continue
-      // The header of a damaged batch, which has no epoch here, proves nothing.
-      if (times && this.leaderEpoch >= 0 && !mayBeInRange(times, batch, at)) continue
+      if (isAborted || isControl(batch, at) || this.#omitsBatch(batch, at)) continue
       try {
         for (const record of shownRecords(batch, at, skipsInRange)) {
           if (record.offset >= endOffset) return
           if (record.offset < position.offset) continue
           if (times === undefined || isInRange(times, record.timestamp)) yield [batch, at, record]
+          else onOmitted?.(record.timestamp, 1)
         }
       } catch (cause) {
         if (!(cause instanceof KafkaError)) throw cause
@@ -125,6 +130,17 @@ export class FetchedRecords {
         throw new KafkaError(cause.code, message, { cause })
       }
     }
+  }
+
+  /** Tests whether a batch's header excludes the time range, and reports its records if so. */
+  #omitsBatch(batch: Buffer, at: number): boolean {
+    const { position, times, onOmitted } = this
+    // The header of a damaged batch, which has no epoch here, proves nothing.
+    if (!times || this.leaderEpoch < 0 || mayBeInRange(times, batch, at)) return false
+    // Adjacent reads can share a batch.
+    const startsInRead = baseOffset(batch, at) >= position.offset
+    if (startsInRead) onOmitted?.(maxTimestamp(batch, at), recordsCount(batch, at))
+    return true
   }
 
   /** Yields every batch, after checking its CRC. */

@@ -11,7 +11,12 @@ import type { RequestClient } from '../node-client.js'
 import { namedError } from '../response-errors.js'
 import { isRetriablePartitionError } from '../retry.js'
 import { fetchPartitions, type Isolation, truncationOffset } from './fetch.js'
-import { FetchedRecords, type OffsetRange, type OnDamage } from './fetched-records.js'
+import {
+  FetchedRecords,
+  type OffsetRange,
+  type OnDamage,
+  type OnOmitted,
+} from './fetched-records.js'
 import type { TimeRange } from './time-range.js'
 
 /** The fetch size starts small, because the caller may need only a few records, and then grows. */
@@ -40,6 +45,7 @@ export interface ScanOptions {
   readonly topicId?: string | undefined
   /** Selects the visited records by their timestamps. */
   readonly times?: TimeRange | undefined
+  readonly onOmitted?: OnOmitted | undefined
   /** Continues with `read_uncommitted` at the last stable offset. */
   readonly passesOpenTransactions?: boolean
   readonly maxFetchBytes?: number | undefined
@@ -130,7 +136,7 @@ export class PartitionScan {
   /** @returns undefined if the fetch must be repeated, as after deleted records */
   async #fetch(): Promise<FetchedRecords | undefined> {
     const { topic, partition, to } = this.range
-    const { maxFetchBytes = MAX_FETCH_BYTES, topicId, onDamage, times } = this.options
+    const { maxFetchBytes = MAX_FETCH_BYTES, topicId, onDamage, times, onOmitted } = this.options
     const position = { topic, topicId, partition, offset: this.offset, lastEpoch: this.lastEpoch }
     const limits = { isolation: this.#isolation, maxBytes: this.#fetchBytes }
     const fetched = (await fetchPartitions(this.#leader, [position], limits))[0]!
@@ -148,7 +154,7 @@ export class PartitionScan {
       this.#isolation = 'read_uncommitted'
       return undefined
     }
-    return new FetchedRecords(position, fetched, onDamage, to, times)
+    return new FetchedRecords(position, fetched, onDamage, to, times, onOmitted)
   }
 
   async #skipDeleted(): Promise<void> {

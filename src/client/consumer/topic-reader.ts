@@ -14,6 +14,7 @@ import { type LedPartition, noLeaderError, partitionsIn, type TopicMetadata } fr
 import { isRetriablePartitionError } from '../retry.js'
 import { fetchPartition, type Isolation, isolationLevelOf } from './fetch.js'
 import { type OffsetRange, type OnDamage, offsetsText } from './fetched-records.js'
+import { OmittedRecords } from './omitted-records.js'
 import {
   EMPTY_BACKOFF_MS,
   MAX_EMPTY_RESPONSES,
@@ -53,6 +54,8 @@ export class TopicReader {
   readonly partitions: readonly number[]
   /** By partition, the leader epoch at the end of the read. No record before that end has a later one. */
   readonly endEpochs = new Map<number, number>()
+  /** By partition. It is empty unless the reads test a range with a start time and an end time. */
+  readonly omitted = new Map<number, OmittedRecords>()
   #leaders: readonly LedPartition[] | undefined
 
   private constructor(
@@ -66,6 +69,10 @@ export class TopicReader {
       ({ partition, leader }) => leader >= 0 && partition === (options.partition ?? partition),
     )
     this.partitions = this.#leaders.map(({ partition }) => partition)
+    const { fromMs, untilMs } = options.times ?? {}
+    if (fromMs === undefined || untilMs === undefined) return
+    for (const partition of this.partitions)
+      this.omitted.set(partition, new OmittedRecords(untilMs))
   }
 
   static async open(brokers: ClusterClient, options: TopicReaderOptions): Promise<TopicReader> {
@@ -126,6 +133,7 @@ export class TopicReader {
       topicId: this.topicId,
       isolation,
       times: testedRange(this.options.times),
+      onOmitted: this.omitted.get(range.partition)?.listenerAt(range.from),
       onDamage,
       onDeleted: (deleted) => warn(deletionWarning(deleted)),
     })

@@ -107,8 +107,13 @@ export class ModelTopic {
     }
   }
 
-  /** Writes one batch. */
-  async append(partition: number, count: number, outcome: Outcome = 'plain'): Promise<void> {
+  /** Writes one batch. @param timeOf replaces the timestamps of the topic's shape */
+  async append(
+    partition: number,
+    count: number,
+    outcome: Outcome = 'plain',
+    timeOf?: () => number,
+  ): Promise<void> {
     const { cluster, name, generation } = this
     const { operator } = cluster
     const transactionalId = outcome === 'plain' ? undefined : `txn-${this.#count}`
@@ -118,7 +123,7 @@ export class ModelTopic {
       transaction ?? (await cluster.persist(() => IdempotentProducer.create(cluster.admin)))
     const records = Array.from({ length: count }, () => ({
       ...this.nextRecord(),
-      timestamp: EVENT_TIMES[this.shape.times ?? 'recent'](cluster, this.#count),
+      timestamp: timeOf?.() ?? EVENT_TIMES[this.shape.times ?? 'recent'](cluster, this.#count),
     }))
     const batch = buildBatch({
       ...producer.identify(name, partition, count),

@@ -7,11 +7,19 @@ import { HARMLESS, OUTAGES, READ_FAULTS, TOPIC_CHANGES } from './disturbances.js
 import { DisturbedRun, EXACT, REPORTED, RESILIENT } from './disturbed-run.js'
 import { EVENT_TIMES, type EventTimes } from './event-times.js'
 import { idOf, ModelTopic, type Outcome, randomShape, type WrittenRecord } from './model-topic.js'
-import { type OptionName, randomSelection, type Selection } from './selection.js'
+import {
+  OMISSION_WARNING,
+  OPEN_END_NOTICE,
+  type OptionName,
+  randomSelection,
+  type Selection,
+} from './selection.js'
 
 /** The time in which a command must catch up, even with a quota and a slow pipe. */
 const CATCH_UP_MS = 400_000
-export const LATE_NOTICE = /includes (\d+) records? older than/
+const LATE_NOTICE = /includes (\d+) records? older than/
+const EARLY_END_WARNING =
+  /the end at offset (\d+) of source-(\d+) may be before .* have been deleted/
 const MIXED: Outcome[] = ['plain', 'committed', 'aborted']
 const FILTERS: OptionName[] = ['search', 'uncommitted']
 const RANGES: OptionName[] = [...FILTERS, 'partition', 'from']
@@ -77,8 +85,7 @@ export async function simulateRead(cluster: CommandCluster, name: string): Promi
   // The offsets topic cannot be created while a broker is down.
   if (command.hasGroup) await createOffsetsTopic(cluster)
   let selection = await randomSelection(cluster, topic, command.options, command.varied)
-  if (selection.isReversed) run.allowWarning(/--until is before --from/)
-  if (selection.position && !command.follows) run.allowWarning(LATE_NOTICE)
+  if (!command.follows) allowTimeWarnings(run, selection)
   if (name.startsWith('records')) selection = withTableLimit(run, selection)
   const check = new ReadCheck(run, command, selection)
   const process = await run.start([...name.split(' '), ...selection.args])
@@ -113,17 +120,42 @@ function createOffsetsTopic(cluster: CommandCluster): Promise<void> {
   return cluster.persist(() => cluster.admin.commitOffsets('other', offsets))
 }
 
+export function allowTimeWarnings(run: DisturbedRun, selection: Selection): void {
+  const { args, isReversed, position, matchesAnywhere } = selection
+  if (isReversed) run.allowWarning(/--until is before --from/)
+  if (position) run.allowWarning(LATE_NOTICE)
+  // The archive checks the partitions of this warning, and checkOmittedCount the number in the other.
+  if (matchesAnywhere) run.allowWarning(OPEN_END_NOTICE)
+  else if (args.some((each) => each.startsWith('--until'))) run.allowWarning(OMISSION_WARNING)
+}
+
 /** Checks the notice about the records that follow a time's position, but are older. */
 export function checkLateCount(
-  { position }: Selection,
+  { position, matchesAnywhere }: Selection,
   records: readonly WrittenRecord[],
   stderr: string,
 ): void {
-  const late = records.filter(({ timestamp }) => timestamp < (position?.timeMs ?? -Infinity))
+  const timeMs = matchesAnywhere ? undefined : position?.timeMs
+  const late = records.filter(({ timestamp }) => timestamp < (timeMs ?? -Infinity))
   const reported = Number(LATE_NOTICE.exec(stderr)?.[1] ?? 0)
   assertInvariant(EXACT, reported === late.length, () => {
     return `${late.length} late records, but ${reported} are reported`
   })
+}
+
+/** Checks the warning about the late records that a time range omits. A limit can end the read before some. */
+export function checkOmittedCount(
+  { args, omittedCount }: Pick<Selection, 'args' | 'omittedCount'>,
+  stderr: string,
+): void {
+  const reported = Number(OMISSION_WARNING.exec(stderr)?.[1] ?? 0)
+  const isLimited = args.some((each) => /^--(last|max)/.test(each))
+  const isRight = isLimited ? reported <= omittedCount : reported === omittedCount
+  assertInvariant(
+    EXACT,
+    isRight,
+    () => `${omittedCount} omitted records, but ${reported} are reported`,
+  )
 }
 
 function valuesOf({ args, lines }: CommandProcess): string[] {
@@ -171,7 +203,9 @@ class ReadCheck {
       assertInvariant(EXACT, missing.length === 0, () => `missing: ${describe(missing)}`)
       this.#checkSequence(values)
       if (!this.command.follows) this.#checkLateCount(values, stderr)
+      if (this.run.removal === undefined) checkOmittedCount(this.selection, stderr)
     }
+    if (this.run.removal === 'deletion') this.run.allowWarning(EARLY_END_WARNING)
     this.run.checkMessages(process, [0, INTERRUPTED])
     if (this.command.hasGroup) await this.#resumeGroup(process)
   }
@@ -202,7 +236,9 @@ class ReadCheck {
 
   /** If records are removed while a command searches for its position, it can start earlier. */
   #mayPrint(record: WrittenRecord): boolean {
-    const { matches, position } = this.selection
+    const { matches, position, matchesAnywhere } = this.selection
+    // The end moves too if its record is removed.
+    if (this.run.removal !== undefined && matchesAnywhere) return matchesAnywhere(record)
     return (this.run.removal === 'deletion' && position ? position.matchesOthers : matches)(record)
   }
 
@@ -236,6 +272,9 @@ class ReadCheck {
     // The position moves if compaction removes its record before the command has found it.
     const hasMoved = this.run.removal === 'compaction' && first && !this.#retained.has(first.value)
     if (hasMoved && timestamp < position!.timeMs) return true
+    const earlyEnds = [...stderr.matchAll(new RegExp(EARLY_END_WARNING, 'g'))]
+    if (earlyEnds.some(([, end, index]) => Number(index) === partition && Number(end) <= offset))
+      return true
     const wasDeleted = offset < (this.run.deletedBefore.get(partition) ?? 0)
     if (this.#retained.has(value) && !wasDeleted) return false
     if (this.run.removal === 'compaction') return true

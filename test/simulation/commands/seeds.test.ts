@@ -1,6 +1,7 @@
 import t from 'tap'
 import { selectSeeds } from '../../support/seed-ranges.js'
 import { ciOrSoak } from '../../support/soak.js'
+import { ARCHIVE_SELECTIONS } from './archive.js'
 import { CommandCluster } from './cluster.js'
 import { HARMLESS, OUTAGES, READ_FAULTS, TOPIC_CHANGES, WRITE_FAULTS } from './disturbances.js'
 import { simulatePacedWrite } from './paced-writes.js'
@@ -33,6 +34,7 @@ t.test(`commands are exact or report the difference, seeds ${from} to ${to}`, as
     TOPIC_CHANGES,
     WRITE_FAULTS,
     UNREADABLE_TOPICS,
+    ARCHIVE_SELECTIONS,
   ].flatMap(Object.keys)
   const unseen = names.filter((name) => !seen.has(name))
   t.strictSame(unseen, [], 'the seeds include every disturbance')

@@ -15,8 +15,12 @@ export interface Selection {
   readonly records: WrittenRecord[]
   /** Whether the end time is before the start time. */
   readonly isReversed: boolean
-  /** Set if `--from` is a time without an end time. */
+  /** Set if `--from` is a time, and the records are not tested. */
   readonly position?: TimePosition | undefined
+  /** Set with `--by-position`. Like {@link matches}, without the positions. */
+  readonly matchesAnywhere?: Test | undefined
+  /** The number of late records that a time range omits, in the whole of the selected partitions. */
+  readonly omittedCount: number
 }
 
 export interface TimePosition {
@@ -32,6 +36,8 @@ interface Condition {
   readonly matches: Test
 }
 
+export const OMISSION_WARNING = /warning: the time range omits (\d+) records? /
+export const OPEN_END_NOTICE = /no committed record of (.*) is at or after \S+ yet/
 const BEYOND_END = 5000
 
 const inLogOrder = (a: WrittenRecord, b: WrittenRecord): number =>
@@ -68,6 +74,22 @@ export function firstRecordsAt(
     ({ timestamp, outcome }) => timestamp >= timeMs && (includesAborted || outcome !== 'aborted'),
   )
   return topic.indexes.map((index) => candidates.find(({ partition }) => partition === index))
+}
+
+/** Returns the records between the positions of two times that are older than the first. */
+export function olderInRange(
+  topic: ModelTopic,
+  fromMs: number,
+  untilMs: number,
+  includesAborted: boolean,
+): WrittenRecord[] {
+  const starts = firstRecordsAt(topic, fromMs, includesAborted)
+  const ends = firstRecordsAt(topic, untilMs, includesAborted)
+  return topic.written.filter(({ partition, offset, timestamp, outcome }) => {
+    const [from, to] = [starts[partition]?.offset ?? Infinity, ends[partition]?.offset ?? Infinity]
+    const isVisible = includesAborted || outcome !== 'aborted'
+    return isVisible && from <= offset && offset < to && timestamp < fromMs
+  })
 }
 
 /** Returns a start at an offset, or a time. */
@@ -126,19 +148,33 @@ export async function randomSelection(
     const matches: Test = (each) => each.partition === partition
     conditions.push({ args: [`--partition=${partition}`], matches })
   }
+  const isReadable = allOf([...conditions])
   if (chosen.has('search')) {
     conditions.push({ args: ['--search=even'], matches: ({ value }) => value.includes('even') })
   }
   const start = chosen.has('from') ? await randomStart(cluster, topic) : undefined
   const hasEndTime = chosen.has('until') && variation.chance(0.7)
+  // A further random choice would change the runs of the recorded seeds.
+  const isByPosition = hasEndTime && offset % 3 === 1
+  const matchesAnywhere = isByPosition ? allOf([...conditions]) : undefined
   let isReversed = false
+  let omittedCount = 0
   if (hasEndTime) {
     const times = [randomTime(cluster, topic), randomTime(cluster, topic)]
     // Most ranges are not empty.
     const untilMs = typeof start === 'number' ? Math.max(...times) : times[0]!
     isReversed = typeof start === 'number' && untilMs < start
+    const includesAborted = chosen.has('uncommitted')
     const args = [`--until=${timeArgument(cluster, untilMs)}`]
-    conditions.push({ args, matches: ({ timestamp }) => timestamp < untilMs })
+    conditions.push(
+      isByPosition
+        ? endPosition(args, firstRecordsAt(topic, untilMs, includesAborted))
+        : { args, matches: ({ timestamp }) => timestamp < untilMs },
+    )
+    if (typeof start === 'number' && !isByPosition) {
+      const older = olderInRange(topic, start, untilMs, includesAborted)
+      omittedCount = older.filter(isReadable).length
+    }
   } else if (chosen.has('until')) {
     const until = variation.chance(0.1) ? BEYOND_END : offset
     conditions.push({ args: [`--until=${until}`], matches: (each) => each.offset < until })
@@ -150,7 +186,8 @@ export async function randomSelection(
   let position: TimePosition | undefined
   if (typeof start === 'number') {
     const args = [`--from=${timeArgument(cluster, start)}`]
-    if (hasEndTime) conditions.push({ args, matches: ({ timestamp }) => timestamp >= start })
+    if (hasEndTime && !isByPosition)
+      conditions.push({ args, matches: ({ timestamp }) => timestamp >= start })
     else {
       const firsts = firstRecordsAt(topic, start, chosen.has('uncommitted'))
       position = { timeMs: start, firsts, matchesOthers: allOf([...conditions]) }
@@ -163,8 +200,17 @@ export async function randomSelection(
   const args = conditions.flatMap((each) => each.args)
   const matches = allOf(conditions)
   const records = topic.written.filter(matches).sort(inLogOrder)
-  const count = 1 + cluster.random.int(40)
-  const all = { args, matches, records, position, isReversed }
+  const all = { args, matches, records, position, isReversed, matchesAnywhere, omittedCount }
+  return withLimit(all, chosen, 1 + cluster.random.int(40))
+}
+
+const endPosition = (args: string[], ends: readonly (WrittenRecord | undefined)[]): Condition => ({
+  args: [...args, '--by-position'],
+  matches: ({ partition, offset }) => offset < (ends[partition]?.offset ?? Infinity),
+})
+
+function withLimit(all: Selection, chosen: ReadonlySet<OptionName>, count: number): Selection {
+  const { args, records } = all
   if (chosen.has('last')) {
     const newest = inMergedOrder(records).slice(-count)
     return { ...all, args: [...args, `--last=${count}`], records: newest }

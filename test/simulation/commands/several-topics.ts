@@ -8,8 +8,8 @@ import { type CommandProcess, INTERRUPTED } from './command-process.js'
 import { HARMLESS, OUTAGES, READ_FAULTS, TOPIC_CHANGES } from './disturbances.js'
 import { type Disturbance, DisturbedRun, EXACT, RESILIENT } from './disturbed-run.js'
 import { idOf, ModelTopic, randomShape, type WrittenRecord } from './model-topic.js'
-import { createSource } from './reads.js'
-import { randomTime } from './selection.js'
+import { checkOmittedCount, createSource } from './reads.js'
+import { OMISSION_WARNING, olderInRange, randomTime } from './selection.js'
 
 const CATCH_UP_MS = 600_000
 /** With values of this size, a partition exceeds its share of the merge's memory. */
@@ -38,6 +38,8 @@ interface Row {
 }
 
 interface Query {
+  /** Returns the late records of a topic that the time range omits. */
+  readonly omittedIn: (topic: ModelTopic) => WrittenRecord[]
   readonly args: readonly string[]
   readonly matches: (record: WrittenRecord) => boolean
   readonly max?: number
@@ -86,12 +88,17 @@ export async function simulateSeveralTopics(cluster: CommandCluster): Promise<st
   }
   const isBounded = !follows && !hasGroup
   const query = randomQuery(cluster, run.topic, isBounded, !command.includes('--all'))
+  const omittedCount = topics.flatMap(query.omittedIn).length
+  if (query.args.some((each) => each.startsWith('--until'))) run.allowWarning(OMISSION_WARNING)
   const check = new SeveralTopicsCheck(run, topics, query, follows)
   const process = await run.start([...command, ...selectors, ...query.args])
   if (follows) await check.interruptAtEnd(process)
   await run.finish()
   const records = await check.verify(process)
   if (isBounded) check.verifyOrder(process, records)
+  if (process.exitCode === 0 && run.removal === undefined) {
+    checkOmittedCount({ args: query.args, omittedCount }, process.stderr)
+  }
   if (command[0] === 'records') checkGroups(process, records, committed)
   return run.events
 }
@@ -141,6 +148,7 @@ function randomQuery(
     args.push('--search=even')
     tests.push(({ value }) => value.includes('even'))
   }
+  let omittedIn: Query['omittedIn'] = () => []
   if (isBounded && cluster.chance(0.3)) {
     const times = [randomTime(cluster, topic), randomTime(cluster, topic)]
     const [fromMs, untilMs] = [Math.min(...times), Math.max(...times)]
@@ -149,11 +157,12 @@ function randomQuery(
       `--until=${new Date(untilMs).toISOString()}`,
     )
     tests.push(({ timestamp }) => fromMs <= timestamp && timestamp < untilMs)
+    omittedIn = (each) => olderInRange(each, fromMs, untilMs, args.includes('--uncommitted'))
   }
   const matches: Query['matches'] = (record) => tests.every((test) => test(record))
-  if (!isBounded || !mayLimit || cluster.chance(0.6)) return { args, matches }
+  if (!isBounded || !mayLimit || cluster.chance(0.6)) return { args, matches, omittedIn }
   const [option, count] = [cluster.pick(['max', 'last']), 1 + cluster.random.int(60)]
-  return { args: [...args, `--${option}=${count}`], matches, [option]: count }
+  return { args: [...args, `--${option}=${count}`], matches, omittedIn, [option]: count }
 }
 
 function rowsOf({ args, lines }: CommandProcess): Row[] {

@@ -1,4 +1,5 @@
 import { Variation } from '../../support/variation.js'
+import { simulateArchive } from './archive.js'
 import { CommandCluster } from './cluster.js'
 import { simulatePacedWrite } from './paced-writes.js'
 import { simulatePosition } from './positions.js'
@@ -13,6 +14,8 @@ const POSITION_INTERVAL = 5
 const PACED_INTERVAL = 4
 /** One in this number of seeds also reads several topics. */
 const SEVERAL_INTERVAL = 5
+/** One in this number of seeds also archives a topic. */
+const ARCHIVE_INTERVAL = 5
 
 /**
  * Runs one command with generated options and disturbances. Consecutive seeds run different commands.
@@ -33,5 +36,6 @@ export async function simulateCommand(seed: number, isVaried = true): Promise<st
   if (isVaried && seed % POSITION_INTERVAL === 0) events.push(...(await run(simulatePosition)))
   if (isVaried && seed % PACED_INTERVAL === 0) events.push(...(await run(simulatePacedWrite)))
   if (isVaried && seed % SEVERAL_INTERVAL === 1) events.push(...(await run(simulateSeveralTopics)))
+  if (isVaried && seed % ARCHIVE_INTERVAL === 2) events.push(...(await run(simulateArchive)))
   return events
 }

@@ -74,23 +74,62 @@ t.test('an open transaction causes a warning only if it hides a record of the ra
   }),
 )
 
-t.test('a resumed resend keeps the range of its relative times', (t) =>
+for (const option of ['', ' --by-position']) {
+  t.test(`a resumed resend${option} keeps the range of its relative times`, (t) =>
+    CommandCluster.run(1, async (cluster) => {
+      await createTopic(cluster)
+      const target = new ModelTopic(cluster, 'target', {
+        ...SHAPE,
+        configs: { 'max.message.bytes': '110' },
+      })
+      await target.create()
+      let accepted = 0
+      cluster.hooks.add((api, exchange) =>
+        api === 'Produce' && accepted++ >= 1 ? refuse(exchange, 'POLICY_VIOLATION') : undefined,
+      )
+      const line = `resend t --to target --from 5m --until now${option}`
+      const [, token] = /--resume '?([^\s']+)/.exec((await run(cluster, line)).stderr)!
+      cluster.hooks.clear()
+      await cluster.sleep(300_000)
+      if (option === '') {
+        const changed = await run(cluster, `${line} --by-position --resume ${token}`)
+        t.match(changed, { exitCode: 2, stderr: /belongs to a resend without --by-position/ })
+      }
+      t.equal((await run(cluster, `${line} --resume ${token}`)).exitCode, 0)
+      t.equal(await idsIn(target), 'r0,r1,r2,r3,r4,r5')
+    }),
+  )
+}
+
+/** Creates the topic `t` with one batch for each list of times. */
+async function createEvents(cluster: CommandCluster, batches: number[][]): Promise<void> {
+  const topic = new ModelTopic(cluster, 't', SHAPE)
+  await topic.create()
+  for (const times of batches) await topic.append(0, times.length, 'plain', () => times.shift()!)
+}
+
+t.test('a time range warns about its late records, also if it is read in steps', (t) =>
   CommandCluster.run(1, async (cluster) => {
-    await createTopic(cluster)
-    const target = new ModelTopic(cluster, 'target', {
-      ...SHAPE,
-      configs: { 'max.message.bytes': '110' },
-    })
-    await target.create()
-    let accepted = 0
-    cluster.hooks.add((api, exchange) =>
-      api === 'Produce' && accepted++ >= 1 ? refuse(exchange, 'POLICY_VIOLATION') : undefined,
-    )
-    const line = 'resend t --to target --from 5m --until now'
-    const [, token] = /--resume '?([^\s']+)/.exec((await run(cluster, line)).stderr)!
-    cluster.hooks.clear()
-    await cluster.sleep(300_000)
-    t.equal((await run(cluster, `${line} --resume ${token}`)).exitCode, 0)
-    t.equal(await idsIn(target), 'r0,r1,r2,r3,r4,r5')
+    await createEvents(cluster, [[5], [10, 6], [7, 8, 9], [11], [20], [4]])
+    const warning =
+      'samsa: warning: the time range omits 4 records of t-0 that arrived within it, with a timestamp before 1970-01-01T00:00:00.010Z. To include such late records, add --by-position\n'
+    const range = '--from @10 --until @20'
+    for (const line of ['consume t', 'export t', 'consume t --last 3', 'consume t,']) {
+      t.equal((await run(cluster, `${line} ${range}`)).stderr, warning, line)
+    }
+    const { lines, stderr } = await run(cluster, `consume t ${range} --by-position`)
+    t.strictSame([lines.map(idOf).join(), stderr], ['r1,r2,r3,r4,r5,r6', ''])
+  }),
+)
+
+t.test('--by-position warns if an open transaction has the record of its end', (t) =>
+  CommandCluster.run(1, async (cluster) => {
+    const { topic } = await createTopic(cluster)
+    await topic.append(0, 2, 'open')
+    const until = (index: number) =>
+      run(cluster, `consume t --by-position --until @${topic.written[index]!.timestamp}`)
+    t.equal((await until(5)).stderr, '')
+    t.match((await until(6)).stderr, /^samsa: warning: no committed record of t-0 is at or .*\n$/)
+    t.match((await until(7)).stderr, /^samsa: warning: .* where a transaction is open\n$/)
   }),
 )

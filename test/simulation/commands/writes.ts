@@ -6,7 +6,7 @@ import { type CommandProcess, samsa } from './command-process.js'
 import { HARMLESS, OUTAGES, WRITE_FAULTS } from './disturbances.js'
 import { DisturbedRun, EXACT, REPORTED } from './disturbed-run.js'
 import { idOf, type LoggedRecord, ModelTopic, randomShape } from './model-topic.js'
-import { checkLateCount, createSource, LATE_NOTICE } from './reads.js'
+import { allowTimeWarnings, checkLateCount, checkOmittedCount, createSource } from './reads.js'
 import { randomSelection } from './selection.js'
 
 interface InputRecord extends Pick<LoggedRecord, 'key' | 'value'> {
@@ -55,10 +55,12 @@ export const WRITE_COMMANDS: Readonly<Record<string, (run: DisturbedRun) => Prom
     }
     const options = ['partition', 'from', 'until', 'search', 'max', 'last'] as const
     const selection = await randomSelection(cluster, source, options, ['from', 'until'])
-    if (selection.isReversed) run.allowWarning(/--until is before --from/)
-    if (selection.position) run.allowWarning(LATE_NOTICE)
+    allowTimeWarnings(run, selection)
     return {
-      checkStderr: (stderr) => checkLateCount(selection, selection.records, stderr),
+      checkStderr: (stderr) => {
+        checkLateCount(selection, selection.records, stderr)
+        checkOmittedCount(selection, stderr)
+      },
       args: ['resend', 'source', '--to=target', ...selection.args],
       records: selection.records.map((each) => {
         return { ...each, place: `offset ${each.offset} of source-${each.partition}` }

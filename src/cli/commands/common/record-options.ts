@@ -52,6 +52,10 @@ export const untilOption: OptionSyntax = {
   help: 'Stop before this offset, or select only the records before this date, @UNIX_MS or relative time',
 }
 
+export const byPositionOption: OptionSyntax = {
+  help: 'Stop at the first record at or after the --until time, and include older records after the --from time',
+}
+
 export const corruptOption = (byDefault: string): OptionSyntax => ({
   value: 'ACTION',
   help: `Handle a batch that does not match its CRC: fail, skip or read (default: ${byDefault})`,

@@ -1,7 +1,11 @@
+// Reports the records that arrive after newer ones, and that a selection by time includes or omits.
+
 import { isInRange, type TimeRange } from '../../../client/consumer/time-range.js'
-import { counted } from '../../../util/format.js'
+import { partitionName } from '../../../protocol/topic-partition.js'
+import { counted, listed } from '../../../util/format.js'
 import type { CommandContext } from '../../context/command.js'
 import type { RecordPrinter } from './record-printer.js'
+import type { OpenTopics } from './topic-set.js'
 
 /** Adds a notice about the records that follow the position of a start time, but are older than it. */
 export function countingLateRecords(
@@ -27,4 +31,21 @@ export function countingLateRecords(
       return printer.finish(isTruncated)
     },
   }
+}
+
+/** Warns about the records that have arrived within a time range, but are older than its start. */
+export function warnAboutOmittedRecords({ opened, options: { times, warn } }: OpenTopics): void {
+  const partitions: string[] = []
+  let total = 0
+  for (const { reader } of opened) {
+    for (const [partition, { count }] of reader.omitted) {
+      if (count > 0) partitions.push(partitionName({ topic: reader.options.topic, partition }))
+      total += count
+    }
+  }
+  if (total === 0) return
+  const start = new Date(times!.fromMs!).toISOString()
+  warn(
+    `the time range omits ${counted(total, 'record')} of ${listed(partitions)} that arrived within it, with a timestamp before ${start}. To include such late records, add --by-position`,
+  )
 }

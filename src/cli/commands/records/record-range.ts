@@ -13,6 +13,8 @@ export interface RecordRange {
   readonly shift: number
   /** The exclusive end, if one is specified. */
   readonly until: Position | undefined
+  /** Whether times are only positions, so that the timestamps of the records between them do not matter. */
+  readonly isByPosition: boolean
 }
 
 /** kafkactl's `PARTITION=OFFSET`. */
@@ -29,6 +31,7 @@ export function parseRange(call: CommandContext): RecordRange {
     from: FIRST,
     shift: 0,
     until: until === undefined ? undefined : parsePosition('until', until, nowMs),
+    isByPosition: call.has('by-position'),
   }
   // kcat repeats the option to specify both ends.
   for (const text of call.values('from')) {
@@ -48,6 +51,10 @@ export const timesOf = ({ from, until = END }: RecordRange): TimeRange => ({
   fromMs: 'timeMs' in from ? from.timeMs : undefined,
   untilMs: 'timeMs' in until ? until.timeMs : undefined,
 })
+
+/** Returns the times with which the records are compared. */
+export const selectedTimes = (range: RecordRange): TimeRange =>
+  range.isByPosition ? {} : timesOf(range)
 
 /** Reports a reversed time range, and the offsets that rpk or the console would read as a time. */
 export function reportMistakes(call: CommandContext, range: RecordRange): void {

@@ -15,11 +15,11 @@ import { isUnsignedInteger, UsageError } from '../../parsing/usage.js'
 import { notifyRepeated } from '../common/common-options.js'
 import { FILTER_OPTIONS } from './command-filters.js'
 import { lastRecords } from './last-records.js'
-import { countingLateRecords } from './late-records.js'
+import { countingLateRecords, warnAboutOmittedRecords } from './late-records.js'
 import { LimitedOutput } from './limited-output.js'
 import { type OnRangeError, printMerged } from './merged-read.js'
 import { type RecordPrinter, recordPrinter, streamPrinter } from './record-printer.js'
-import { parseRange, type RecordRange, reportMistakes, timesOf } from './record-range.js'
+import { parseRange, type RecordRange, reportMistakes, selectedTimes } from './record-range.js'
 import { RecordSelector, type SelectorMode } from './record-selector.js'
 import { DetailFinder } from './result-details.js'
 import {
@@ -107,7 +107,7 @@ async function readSelected(
   checkOptions(call)
   const range = parseRange(call)
   // A relative time has moved since the caller has parsed it.
-  const times = mode.topic?.reader.options.times ?? timesOf(range)
+  const times = mode.topic?.reader.options.times ?? selectedTimes(range)
   const printer = mode.follows ? output : countingLateRecords(call, times, output)
   reportMistakes(call, range)
   const set = new TopicSet(call, mode.topic ? [mode.topic.reader.options.topic] : call.args)
@@ -263,7 +263,9 @@ async function scan(reading: Reading): Promise<boolean> {
   else if (follows) await printAndFollow(reading, output, last)
   else {
     const onError: OnRangeError = async (_, { topic }, error) => set.fail(topic, error)
-    await printExisting(reading, await openTopics(reading), output, last, onError)
+    const topics = await openTopics(reading)
+    await printExisting(reading, topics, output, last, onError)
+    warnAboutOmittedRecords(topics)
   }
   if (!output.isTruncated || follows || isUnlimited) return false
   if (call.has('num')) return true

@@ -2,6 +2,7 @@ import type { CommandForm } from '../../context/command.js'
 import type { Options, Spellings } from '../../parsing/options.js'
 import { TOPIC_ALIASES } from '../common/common-options.js'
 import {
+  byPositionOption,
   corruptOption,
   filterOptions,
   fromOption,
@@ -19,6 +20,7 @@ const rangeOptions: Options = {
     help: `${fromOption.help}; -N starts N offsets before the end of each partition (default: earliest)`,
   },
   until: untilOption,
+  'by-position': byPositionOption,
   num: { value: 'N', help: 'Stop after N records in total' },
   last: { value: 'N', help: 'Show only the newest N matching records' },
 }
@@ -193,6 +195,7 @@ export const recordCommands: readonly CommandForm[] = [
       partition: recordOptions.partition!,
       from: fromOption,
       until: untilOption,
+      'by-position': byPositionOption,
       max: { value: 'N', help: 'Maximum records in total (default: all)' },
       last: { value: 'N', help: 'Resend only the newest N matching records' },
       ...filterOptions,

@@ -9,7 +9,7 @@ import { cell } from '../../terminal/table.js'
 import { localSchemaOptions } from '../common/record-options.js'
 import { FILTER_OPTIONS } from './command-filters.js'
 import { guardedWrite } from './guarded-write.js'
-import { parseRange, type RecordRange, timesOf } from './record-range.js'
+import { parseRange, type RecordRange, selectedTimes } from './record-range.js'
 import { selectRecords } from './record-reader.js'
 import { openReader, openTransactionsIn, resolveRanges, type TopicRanges } from './topic-ranges.js'
 
@@ -33,7 +33,7 @@ export async function resendRecords(call: CommandContext): Promise<CommandOutput
       to: call.value('to'),
       resume: call.value('resume'),
       canSelectionMove: canSelectionMove(call, range),
-      times: testedRange(timesOf(range)),
+      times: testedRange(selectedTimes(range)),
       nowMs: () => call.clock.now(),
     })
     .catch((error: unknown) => {
@@ -64,10 +64,15 @@ function checkOptions(call: CommandContext): void {
   throw new UsageError(`--${unused} requires a filter, because the stored bytes are resent`)
 }
 
-/** Restores the time range of the first attempt, because relative times have moved since. */
+/** Restores the time range of the first attempt, because relative times have moved since. @throws UsageError */
 function withTokenTimes(range: RecordRange, token: string | undefined): RecordRange {
   const { fromMs, untilMs } = selectionOf(token)?.times ?? {}
   if (untilMs === undefined) return range
+  if (range.isByPosition) {
+    throw new UsageError(
+      'the resume token belongs to a resend without --by-position, which has selected other records: omit that option',
+    )
+  }
   const from = fromMs === undefined ? range.from : { timeMs: fromMs }
   return { ...range, from, until: { timeMs: untilMs } }
 }

@@ -1,6 +1,6 @@
 // Resolves the options of a read to a range of offsets in each partition.
 
-import { END, resolvePosition } from '../../../admin/position.js'
+import { END, type Position, resolvePosition, searchWarning } from '../../../admin/position.js'
 import {
   damageError,
   damageText,
@@ -14,10 +14,12 @@ import { TopicReader, type TopicReaderOptions } from '../../../client/consumer/t
 import { EARLIEST, LATEST, type Offsets, offsetIn } from '../../../client/list-offsets.js'
 import { waitForMarkers } from '../../../observe/inspect/transactions.js'
 import { KafkaError } from '../../../protocol/errors.js'
+import { partitionName } from '../../../protocol/topic-partition.js'
 import { withAdvice } from '../../../util/error-message.js'
+import { listed } from '../../../util/format.js'
 import type { CommandContext } from '../../context/command.js'
 import { UsageError } from '../../parsing/usage.js'
-import { type RecordRange, timesOf } from './record-range.js'
+import { type RecordRange, selectedTimes } from './record-range.js'
 
 const DAMAGE_ACTIONS = ['fail', 'skip', 'read'] as const
 type DamageAction = (typeof DAMAGE_ACTIONS)[number]
@@ -50,7 +52,7 @@ export const readOptions = (
 ): ReadOptions => ({
   partition: range.partition,
   isolation: call.has('uncommitted') ? 'read_uncommitted' : 'read_committed',
-  times: timesOf(range),
+  times: selectedTimes(range),
   onDamage: damagePolicy(call, reports),
   warn: reports.warn,
 })
@@ -119,7 +121,30 @@ export async function resolveRanges(
     ranges.push(await resolveEnd(reader, range, bounds, start, stableEnd))
   }
   await reader.requireSameTopic()
+  warnAboutOpenEnds(reader, endOf(range), ranges, stableEnds)
   return ranges
+}
+
+/** Returns the position at which a read ends. A record before an end time can follow any other. */
+const endOf = ({ until = END, isByPosition }: RecordRange): Position =>
+  'timeMs' in until && !isByPosition ? END : until
+
+/** Warns if the position of an end time can still move, so that the next range would not start where this one ends. */
+function warnAboutOpenEnds(
+  { options: { warn } }: TopicReader,
+  end: Position,
+  ranges: readonly PartitionRange[],
+  stableEnds: Offsets,
+): void {
+  if (!('timeMs' in end)) return
+  const open = ranges.filter(({ topic, partition, to, hasOpenTransaction }) => {
+    return !hasOpenTransaction && to >= offsetIn(stableEnds, topic, partition)
+  })
+  if (open.length === 0) return
+  const time = new Date(end.timeMs).toISOString()
+  warn(
+    `no committed record of ${listed(open.map(partitionName))} is at or after ${time} yet, so the range stops at the current end. An older record that arrives first is in neither this range nor the next, and a trim at that time deletes it`,
+  )
 }
 
 async function resolveStart(
@@ -139,14 +164,16 @@ async function resolveStart(
 }
 
 async function resolveEnd(
-  { brokers, topicId, options: { times } }: TopicReader,
-  { until = END }: RecordRange,
+  { brokers, topicId, options: { times, isolation, warn } }: TopicReader,
+  range: RecordRange,
   bounds: OffsetRange,
   start: number,
   stableEnd: number,
 ): Promise<PartitionRange> {
-  // A record before an end time can follow any other.
-  const { offset: limit } = await resolvePosition(brokers, bounds, 'timeMs' in until ? END : until)
+  const found = await resolvePosition(brokers, bounds, endOf(range), { isolation, topicId })
+  const warning = searchWarning(bounds, endOf(range), found)
+  if (warning) warn(`the end at ${warning}`)
+  const limit = found.offset
   const to = Math.min(limit, stableEnd)
   const unstable = { ...bounds, from: Math.max(start, to), to: limit }
   const tested = testedRange(times)

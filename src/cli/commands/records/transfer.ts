@@ -2,6 +2,7 @@ import type { CommandForm } from '../../context/command.js'
 import type { OptionSyntax } from '../../parsing/parser.js'
 import { TOPIC_ALIASES } from '../common/common-options.js'
 import {
+  byPositionOption,
   corruptOption,
   filterOptions,
   fromOption,
@@ -41,6 +42,7 @@ export const transferCommands: readonly CommandForm[] = [
       partition: { value: 'N', help: 'Export only this partition' },
       from: fromOption,
       until: untilOption,
+      'by-position': byPositionOption,
       max: { value: 'N', help: 'Maximum records in total (default: unlimited)' },
       last: { value: 'N', help: 'Export only the newest N matching records' },
       uncommitted: recordOptions.uncommitted!,

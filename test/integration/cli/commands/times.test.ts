@@ -98,7 +98,9 @@ t.test('a table merges the partitions by time, and late records are counted', as
   const advice = /such as (.*)/.exec(notices[0]!)![1]
   t.strictSame(await run(`consume t --from ${iso(25)} ${advice}`), {
     lines: ['m30', 'm50', 'm35'],
-    notices: [],
+    notices: [
+      `warning: the time range omits 2 records of t-0 and t-1 that arrived within it, with a timestamp before ${new Date(iso(25)).toISOString()}. To include such late records, add --by-position`,
+    ],
   })
 })
 
