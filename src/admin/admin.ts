@@ -1,6 +1,7 @@
 import type { Brokers } from '../client/brokers.js'
 import { commitOffsets } from '../client/group-offsets.js'
 import type { RequestClient } from '../client/node-client.js'
+import { queryPartition } from '../client/partition-query.js'
 import { MAX_RECORDS_PER_USER_OP } from '../controller/decision.js'
 import { ConfigResourceType } from '../metadata/config/resource.js'
 import { ErrorCode, errorName, KafkaError } from '../protocol/errors.js'
@@ -14,7 +15,6 @@ import {
 } from '../protocol/schema/create-partitions.js'
 import { CreateTopicsRequest, CreateTopicsResponse } from '../protocol/schema/create-topics.js'
 import { DeleteGroupsRequest, DeleteGroupsResponse } from '../protocol/schema/delete-groups.js'
-import { DeleteRecordsRequest, DeleteRecordsResponse } from '../protocol/schema/delete-records.js'
 import { DeleteTopicsRequest, DeleteTopicsResponse } from '../protocol/schema/delete-topics.js'
 import {
   FindCoordinatorRequest,
@@ -31,6 +31,7 @@ import {
 import { groupByTopic } from '../protocol/topic-partition.js'
 import { applyConcurrently, type Outcome, requireAllApplied } from './changes.js'
 import { alterConfigs } from './configs.js'
+import { DELETE_RECORDS } from './delete-records.js'
 import { requireEmpty } from './groups.js'
 import { removeMembers } from './remove-members.js'
 import type { GroupDescription, OffsetToCommit } from './views.js'
@@ -39,7 +40,6 @@ const CREATE_TOPICS_VERSION = 7
 const CREATE_PARTITIONS_VERSION = 3
 /** The last version that identifies topics only by name. */
 const DELETE_TOPICS_VERSION = 5
-const DELETE_RECORDS_VERSION = 2
 /** The DeleteRecords offset that stands for the high watermark. */
 const HIGH_WATERMARK = -1
 const DELETE_GROUPS_VERSION = 2
@@ -160,16 +160,15 @@ export class Admin {
     )
   }
 
-  /** Deletes the records before an offset. @returns the new low watermark */
-  async deleteRecords(name: string, partitionIndex: number, offset: number): Promise<number> {
-    const { topics } = await this.brokers()
-      .leader(name, partitionIndex)
-      .send(DeleteRecordsRequest, DeleteRecordsResponse, DELETE_RECORDS_VERSION, {
-        topics: [{ name, partitions: [{ partitionIndex, offset }] }],
-        timeoutMs: TIMEOUT_MS,
-      })
-    const { errorCode, lowWatermark } = topics[0]!.partitions[0]!
-    require(errorCode, `${name}-${partitionIndex}`)
+  /** Deletes the records before an offset. Concurrent calls share their requests. @returns the new low watermark */
+  async deleteRecords(topic: string, partition: number, offset: number): Promise<number> {
+    const deletion = { topic, partition, offset }
+    const { errorCode, lowWatermark } = await queryPartition(
+      this.brokers(),
+      DELETE_RECORDS,
+      deletion,
+    )
+    require(errorCode, `${topic}-${partition}`)
     return lowWatermark
   }
 

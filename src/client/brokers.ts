@@ -1,3 +1,4 @@
+import type { TopicPartition } from '../protocol/topic-partition.js'
 import type { RequestClient } from './node-client.js'
 import type { ErrorTest } from './retry.js'
 
@@ -17,6 +18,14 @@ export interface RouteOptions {
   readonly topicId?: string | undefined
 }
 
+/** A request for any number of partitions with the same leader. */
+export interface PartitionQuery<Item extends TopicPartition, Result> {
+  /** Queries with the same key are interchangeable, and so can share a request. */
+  readonly key: string
+  /** Returns a result for each item, in the same order. */
+  send(leader: RequestClient, items: readonly Item[]): Promise<readonly Result[]>
+}
+
 export type Coordinators = Pick<Brokers, 'coordinator'>
 
 /**
@@ -31,6 +40,12 @@ export interface Brokers {
   /** Set if `clients` omits the brokers in other processes, which `leader` still reaches. */
   readonly isLocalOnly?: boolean
   leader(topic: string, partition: number, options?: RouteOptions): RequestClient
+  /** Implements `queryPartition`. It is absent for brokers in this process. */
+  queryLeader?<Item extends TopicPartition, Result>(
+    query: PartitionQuery<Item, Result>,
+    item: Item,
+    options?: RouteOptions,
+  ): Promise<Result>
   /** @param key a group id or transactional id */
   coordinator(kind: CoordinatorKind, key: string): RequestClient
   /** Repeats an operation while the cluster fails over. It is absent for brokers in this process. */

@@ -10,12 +10,14 @@ import {
   FindCoordinatorResponse,
 } from '../protocol/schema/find-coordinator.js'
 import { MetadataRequest, MetadataResponse } from '../protocol/schema/metadata.js'
+import type { TopicPartition } from '../protocol/topic-partition.js'
 import type { ClientSecurity } from './authentication.js'
-import type { Brokers, CoordinatorKind, RouteOptions } from './brokers.js'
+import type { Brokers, CoordinatorKind, PartitionQuery, RouteOptions } from './brokers.js'
 import { describeConnectionError } from './connection-errors.js'
 import { noLeaderError, requireKnown, requireTopicId, type TopicMetadata } from './metadata.js'
 import type { NodeClient, RequestClient } from './node-client.js'
 import { NodeClients } from './node-clients.js'
+import { RequestCombiner } from './request-combiner.js'
 import { errorCodesIn, namedError } from './response-errors.js'
 import { type ErrorTest, isRetriable, RETRY_TIMEOUT_MS, retry } from './retry.js'
 import { SocketTransport, type SocketTransportOptions } from './socket-transport.js'
@@ -97,6 +99,14 @@ export class ClusterClient implements Brokers {
   /** Cached node ids of partition leaders and coordinators. An error evicts the entry. */
   readonly #routes = new Map<string, number>()
   readonly #topicIds = new Map<string, string>()
+  /** By node id and query. An entry is removed when it is idle. */
+  readonly #combiners = new Map<string, RequestCombiner<TopicPartition, unknown>>()
+  /** After a failover, many partitions need their leader at once. */
+  readonly #leaderLookups = new RequestCombiner(async (partitions) => {
+    const topics = await this.topics([...new Set(partitions.map(({ topic }) => topic))])
+    const byName = new Map(topics.map((each) => [each.name, each]))
+    return partitions.map(({ topic }) => byName.get(topic)!)
+  })
   /** The monotonic time until which a quota has muted each connection (KIP-219). */
   readonly #throttledUntilMs = new WeakMap<SocketTransport, number>()
   /** Whether a request has timed out, so that the broker for {@link client} must be chosen again. */
@@ -223,9 +233,31 @@ export class ClusterClient implements Brokers {
 
   leader(topic: string, partition: number, options: RouteOptions = {}): RequestClient {
     return this.#routed(partitionKey(topic, partition), options, async () => {
-      const { partitions } = await this.requireLeaders(topic, partition, options.topicId)
-      return partitions.find(({ partitionIndex }) => partitionIndex === partition)!.leaderId
+      return requireLeader(await this.requireTopic(topic, options.topicId), partition)
     })
+  }
+
+  queryLeader<Item extends TopicPartition, Result>(
+    query: PartitionQuery<Item, Result>,
+    item: Item,
+    options: RouteOptions = {},
+  ): Promise<Result> {
+    const find = async (): Promise<number> => {
+      const topic = await this.#leaderLookups.add(item)
+      checkTopic(topic, options.topicId)
+      return requireLeader(topic, item.partition)
+    }
+    const send = (nodeId: number): Promise<Result> => {
+      const key = `${nodeId} ${query.key}`
+      const sendAll = (items: readonly TopicPartition[]) =>
+        query.send(this.broker(nodeId), items as readonly Item[])
+      const combiner =
+        this.#combiners.get(key) ??
+        new RequestCombiner<TopicPartition, unknown>(sendAll, () => this.#combiners.delete(key))
+      this.#combiners.set(key, combiner)
+      return combiner.add(item) as Promise<Result>
+    }
+    return this.#withRoute(partitionKey(item.topic, item.partition), options, find, send)
   }
 
   coordinator(kind: CoordinatorKind, key: string, options: RouteOptions = {}): RequestClient {
@@ -359,19 +391,18 @@ export class ClusterClient implements Brokers {
   /** Returns the metadata of an existing topic. @throws TopicGoneError unless it has the given id */
   async requireTopic(name: string, topicId?: string): Promise<TopicMetadata> {
     const [topic] = await this.topics([name])
-    if (topicId !== undefined) requireTopicId(topic!, topicId)
-    requireKnown(topic!)
+    checkTopic(topic!, topicId)
     return topic!
   }
 
   /** Like {@link topicWithLeaders}, without waiting. @throws as {@link requireTopic} */
-  async requireLeaders(name: string, partition?: number, topicId?: string): Promise<TopicMetadata> {
-    const topic = await this.requireTopic(name, topicId)
-    const wanted = topic.partitions.filter(
-      ({ partitionIndex }) => partition === undefined || partitionIndex === partition,
-    )
-    if (partition !== undefined && wanted.length === 0) throw unknownPartitionError(name, partition)
-    const leaderless = wanted.find(({ leaderId }) => leaderId < 0)
+  async requireLeaders(name: string, partition?: number): Promise<TopicMetadata> {
+    const topic = await this.requireTopic(name)
+    if (partition !== undefined) {
+      requireLeader(topic, partition)
+      return topic
+    }
+    const leaderless = topic.partitions.find(({ leaderId }) => leaderId < 0)
     if (leaderless === undefined) return topic
     throw noLeaderError(name, leaderless.partitionIndex)
   }
@@ -404,30 +435,42 @@ export class ClusterClient implements Brokers {
     return this.#clients.to(broker.nodeId, broker)
   }
 
-  /** Sends to the cached leader or coordinator, and looks it up again after a retriable error. */
   #routed(routeKey: string, options: RouteOptions, find: () => Promise<number>): RequestClient {
     return {
-      send: (...request) => {
-        let responseError: KafkaError | undefined
-        const attempt = async () => {
-          const nodeId = this.#routes.get(routeKey) ?? (await find())
-          this.#routes.set(routeKey, nodeId)
-          try {
-            const response = await this.broker(nodeId, options).send(...request)
-            const errors = errorCodesIn(response).map((code) => namedError(routeKey, code))
-            responseError = errors.find(options.isRetriable ?? isRetriable)
-            if (responseError !== undefined) throw responseError
-            return response
-          } catch (error) {
-            this.#routes.delete(routeKey)
-            options.onFailedAttempt?.()
-            throw error
-          }
-        }
-        // A partition that the metadata lacks is not retried, unlike one that only its leader lacks.
-        return this.withFailover(attempt, (error) => error === responseError || isRetriable(error))
-      },
+      send: (...request) =>
+        this.#withRoute(routeKey, options, find, (nodeId) =>
+          this.broker(nodeId, options).send(...request),
+        ),
     }
+  }
+
+  /** Sends to the cached leader or coordinator, and looks it up again after a retriable error. */
+  #withRoute<Response>(
+    routeKey: string,
+    options: RouteOptions,
+    find: () => Promise<number>,
+    send: (nodeId: number) => Promise<Response>,
+  ): Promise<Response> {
+    const isRetriableResponse = options.isRetriable ?? isRetriable
+    let responseError: unknown
+    const attempt = async (): Promise<Response> => {
+      const nodeId = this.#routes.get(routeKey) ?? (await find())
+      this.#routes.set(routeKey, nodeId)
+      try {
+        const response = await send(nodeId)
+        const errors = errorCodesIn(response).map((code) => namedError(routeKey, code))
+        const retriable = errors.find(isRetriableResponse)
+        if (retriable !== undefined) throw retriable
+        return response
+      } catch (error) {
+        if (isRetriableResponse(error)) responseError = error
+        this.#routes.delete(routeKey)
+        options.onFailedAttempt?.()
+        throw error
+      }
+    }
+    // A partition that the metadata lacks is not retried, unlike one that only its leader lacks.
+    return this.withFailover(attempt, (error) => error === responseError || isRetriable(error))
   }
 
   /** Distinguishes a broker that is down (retriable) from wrong advertised addresses (fatal). */
@@ -449,6 +492,20 @@ export class ClusterClient implements Brokers {
       { cause },
     )
   }
+}
+
+/** @throws KafkaError if the topic does not exist, and TopicGoneError unless it has the given id */
+function checkTopic(topic: TopicMetadata, topicId: string | undefined): void {
+  if (topicId !== undefined) requireTopicId(topic, topicId)
+  requireKnown(topic)
+}
+
+/** Returns the node id of a partition's leader. @throws KafkaError if there is none */
+function requireLeader({ name, partitions }: TopicMetadata, partition: number): number {
+  const found = partitions.find(({ partitionIndex }) => partitionIndex === partition)
+  if (found === undefined) throw unknownPartitionError(name!, partition)
+  if (found.leaderId < 0) throw noLeaderError(name!, partition)
+  return found.leaderId
 }
 
 export const unknownPartitionError = (topic: string, partition: number): KafkaError =>

@@ -2,9 +2,11 @@ import { ErrorCode } from '../protocol/errors.js'
 import { ListOffsetsRequest, ListOffsetsResponse } from '../protocol/schema/list-offsets.js'
 import { groupByTopic, partitionName, type TopicPartition } from '../protocol/topic-partition.js'
 import { groupBy } from '../util/group-by.js'
+import type { Brokers, PartitionQuery, RouteOptions } from './brokers.js'
 import type { ClusterClient } from './cluster-client.js'
 import { type LedPartition, noLeaderError, partitionsIn } from './metadata.js'
 import type { RequestClient } from './node-client.js'
+import { inOrderOf, queryPartition } from './partition-query.js'
 import { namedError } from './response-errors.js'
 
 const LIST_OFFSETS_VERSION = 11
@@ -57,6 +59,20 @@ export function timestampQuery(timestamp: bigint, isolationLevel = READ_UNCOMMIT
       partitions.map((each) => ({ topic, partition: each.partitionIndex, ...each })),
     )
   }
+}
+
+/** Runs a {@link timestampQuery} for one partition. Concurrent calls share their requests. @throws KafkaError */
+export function listOffset(
+  brokers: Pick<Brokers, 'leader' | 'queryLeader'>,
+  partition: TopicPartition,
+  timestamp: bigint,
+  options?: RouteOptions,
+): Promise<OffsetResult> {
+  const query: PartitionQuery<TopicPartition, OffsetResult> = {
+    key: `ListOffsets ${timestamp}`,
+    send: async (leader, all) => inOrderOf(all, await timestampQuery(timestamp)(leader, all)),
+  }
+  return queryPartition(brokers, query, partition, options)
 }
 
 /** Sends one request per leader, and omits leaderless partitions. @throws KafkaError */

@@ -4,6 +4,7 @@ import { ZERO_UUID } from '../../protocol/codec/field.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import { FetchRequest, FetchResponse } from '../../protocol/schema/fetch.js'
 import { groupByTopic, partitionName, type TopicPartition } from '../../protocol/topic-partition.js'
+import { listed } from '../../util/format.js'
 import { READ_COMMITTED, READ_UNCOMMITTED } from '../list-offsets.js'
 import type { RequestClient } from '../node-client.js'
 import { namedError } from '../response-errors.js'
@@ -23,6 +24,8 @@ export interface FetchPosition extends TopicPartition {
   readonly topicId?: string | undefined
   /** The leader epoch of the record before the offset, with which the leader detects a truncation. */
   readonly lastEpoch?: number
+  /** Replaces `partitionMaxBytes`. */
+  readonly maxBytes?: number
 }
 
 export interface FetchLimits {
@@ -48,7 +51,8 @@ export async function fetchPartitions(
   positions: readonly FetchPosition[],
   limits: FetchLimits,
 ): Promise<readonly FetchedPartition[]> {
-  const subject = positions.length === 1 ? partitionName(positions[0]!) : positions[0]!.topic
+  const topics = [...new Set(positions.map(({ topic }) => topic))]
+  const subject = positions.length === 1 ? partitionName(positions[0]!) : listed(topics)
   let { maxBytes } = limits
   let throttledMs = 0
   while (throttledMs < MAX_THROTTLE_MS) {
@@ -95,10 +99,10 @@ function send(
   const topics = groupByTopic(positions).map(([topic, own]) => ({
     topic,
     topicId: own[0]!.topicId ?? ZERO_UUID,
-    partitions: own.map(({ partition, offset, lastEpoch = -1 }) => {
+    partitions: own.map(({ partition, offset, lastEpoch = -1, maxBytes = partitionMaxBytes }) => {
       // A broker without topic ids may be too old for this field.
       const lastFetchedEpoch = hasIds ? lastEpoch : -1
-      return { partition, fetchOffset: offset, lastFetchedEpoch, partitionMaxBytes }
+      return { partition, fetchOffset: offset, lastFetchedEpoch, partitionMaxBytes: maxBytes }
     }),
   }))
   return leader.send(FetchRequest, FetchResponse, hasIds ? VERSION_WITH_IDS : VERSION_WITH_NAMES, {

@@ -5,18 +5,24 @@ import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import type { LogRecord, SkipRecord } from '../../protocol/records/index.js'
 import { contentBytes } from '../../protocol/records/record.js'
 import { partitionName } from '../../protocol/topic-partition.js'
-import type { Brokers } from '../brokers.js'
-import { EARLIEST, timestampQuery } from '../list-offsets.js'
-import type { RequestClient } from '../node-client.js'
+import type { RouteOptions } from '../brokers.js'
+import { EARLIEST, listOffset } from '../list-offsets.js'
 import { namedError } from '../response-errors.js'
 import { isRetriablePartitionError } from '../retry.js'
-import { fetchPartitions, type Isolation, truncationOffset } from './fetch.js'
+import {
+  type FetchedPartition,
+  type FetchPosition,
+  fetchPartitions,
+  type Isolation,
+  truncationOffset,
+} from './fetch.js'
 import {
   FetchedRecords,
   type OffsetRange,
   type OnDamage,
   type OnOmitted,
 } from './fetched-records.js'
+import { fetchShared, type Leaders } from './shared-fetch.js'
 import type { TimeRange } from './time-range.js'
 
 /** The fetch size starts small, because the caller may need only a few records, and then grows. */
@@ -49,6 +55,10 @@ export interface ScanOptions {
   /** Continues with `read_uncommitted` at the last stable offset. */
   readonly passesOpenTransactions?: boolean
   readonly maxFetchBytes?: number | undefined
+  /** Shares requests with the concurrent scans that have this option. */
+  readonly sharesRequests?: boolean
+  /** The responses to the first fetches, from a `ReadAhead`. The scan removes them. */
+  readonly prefetched?: FetchedPartition[]
   /** Omits records from `read` before they are decoded. The visitor must still reject those that it receives. */
   readonly skips?: SkipRecord | undefined
   /** Receives the offsets that were deleted before the scan reached them. */
@@ -70,7 +80,7 @@ export class PartitionScan {
   #isolation: Isolation
 
   constructor(
-    private readonly brokers: Pick<Brokers, 'leader'>,
+    private readonly brokers: Leaders,
     readonly range: OffsetRange,
     private readonly options: ScanOptions = {},
   ) {
@@ -128,9 +138,15 @@ export class PartitionScan {
     }
   }
 
-  get #leader(): RequestClient {
-    const route = { topicId: this.options.topicId, isRetriable: isRetriablePartitionError }
-    return this.brokers.leader(this.range.topic, this.range.partition, route)
+  get #route(): RouteOptions {
+    return { topicId: this.options.topicId, isRetriable: isRetriablePartitionError }
+  }
+
+  async #request(position: FetchPosition): Promise<FetchedPartition> {
+    const limits = { isolation: this.#isolation, maxBytes: this.#fetchBytes }
+    if (this.options.sharesRequests) return fetchShared(this.brokers, position, limits)
+    const leader = this.brokers.leader(position.topic, position.partition, this.#route)
+    return (await fetchPartitions(leader, [position], limits))[0]!
   }
 
   /** @returns undefined if the fetch must be repeated, as after deleted records */
@@ -138,8 +154,7 @@ export class PartitionScan {
     const { topic, partition, to } = this.range
     const { maxFetchBytes = MAX_FETCH_BYTES, topicId, onDamage, times, onOmitted } = this.options
     const position = { topic, topicId, partition, offset: this.offset, lastEpoch: this.lastEpoch }
-    const limits = { isolation: this.#isolation, maxBytes: this.#fetchBytes }
-    const fetched = (await fetchPartitions(this.#leader, [position], limits))[0]!
+    const fetched = this.options.prefetched?.shift() ?? (await this.#request(position))
     this.#fetchBytes = Math.min(this.#fetchBytes * FETCH_GROWTH, maxFetchBytes)
     if (fetched.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
       await this.#skipDeleted()
@@ -158,7 +173,7 @@ export class PartitionScan {
   }
 
   async #skipDeleted(): Promise<void> {
-    const start = (await timestampQuery(EARLIEST)(this.#leader, [this.range]))[0]!
+    const start = await listOffset(this.brokers, this.range, EARLIEST, this.#route)
     if (start.errorCode !== ErrorCode.NONE) throw this.#error(start.errorCode)
     if (start.offset <= this.offset) throw this.#error(ErrorCode.OFFSET_OUT_OF_RANGE)
     const to = Math.min(start.offset, this.range.to)

@@ -1,16 +1,16 @@
 // Finds the first record of a time. ListOffsets alone cannot, because it also finds transaction markers, which have
-// the broker's time, and aborted records.
+// the broker's time, and aborted records. Concurrent searches share their requests.
 
 import { type Clock, pause } from '../../env/time/clock.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import { partitionName } from '../../protocol/topic-partition.js'
-import type { Brokers } from '../brokers.js'
-import { MAX_TIMESTAMP, type OffsetResult, timestampQuery } from '../list-offsets.js'
+import { listOffset, MAX_TIMESTAMP } from '../list-offsets.js'
 import { namedError } from '../response-errors.js'
 import { isRetriablePartitionError } from '../retry.js'
 import type { Isolation } from './fetch.js'
 import { damageText, type OffsetRange, offsetsText } from './fetched-records.js'
 import { EMPTY_BACKOFF_MS, MAX_EMPTY_RESPONSES, PartitionScan } from './partition-scan.js'
+import type { Leaders } from './shared-fetch.js'
 import type { TimeRange } from './time-range.js'
 
 /** The errors of records that cannot be read, although their offsets are available. */
@@ -40,7 +40,7 @@ export interface SearchResult {
 }
 
 /** Brokers in this process have no clock, and never respond without the records that they have. */
-type SearchedBrokers = Pick<Brokers, 'leader'> & { readonly clock?: Clock }
+type SearchedBrokers = Leaders & { readonly clock?: Clock }
 
 /**
  * Finds the first data record of a range that is at or after a time.
@@ -79,9 +79,7 @@ async function lookUp(
   // Negative timestamps have special meanings in ListOffsets.
   if (timeMs < 0) return range.from
   const route = { topicId, isRetriable: isRetriablePartitionError }
-  const leader = brokers.leader(range.topic, range.partition, route)
-  const query = async (timestamp: bigint): Promise<OffsetResult> =>
-    (await timestampQuery(timestamp)(leader, [range]))[0]!
+  const query = (timestamp: bigint) => listOffset(brokers, range, timestamp, route)
   const find = async (): Promise<number> => {
     const { errorCode, offset } = await query(BigInt(timeMs))
     if (errorCode !== ErrorCode.NONE) throw namedError(partitionName(range), errorCode)
@@ -113,6 +111,7 @@ export async function findRecord(
     topicId,
     times,
     passesOpenTransactions: true,
+    sharesRequests: true,
     onDeleted: (deleted) => stopAt(deleted.from, `${offsetsText(deleted)} have been deleted`),
     onDamage: (damage) => {
       stopAt(damage.from, damageText(damage))

@@ -24,6 +24,7 @@ import {
   TruncationError,
   type Visit,
 } from './partition-scan.js'
+import { ReadAhead } from './read-ahead.js'
 import { type TimeRange, testedRange } from './time-range.js'
 
 export const deletionWarning = (range: OffsetRange): string =>
@@ -57,6 +58,7 @@ export class TopicReader {
   /** By partition. It is empty unless the reads test a range with a start time and an end time. */
   readonly omitted = new Map<number, OmittedRecords>()
   #leaders: readonly LedPartition[] | undefined
+  #readAhead: ReadAhead | undefined
 
   private constructor(
     readonly brokers: ClusterClient,
@@ -117,6 +119,11 @@ export class TopicReader {
     return topicId !== this.topicId
   }
 
+  /** Announces the next ranges of {@link read}, in order, so that their first records are fetched together. */
+  expect(ranges: readonly OffsetRange[]): void {
+    this.#readAhead = new ReadAhead(this.brokers, this.topicId, this.options.isolation, ranges)
+  }
+
   /**
    * @param range must end at or before an end offset that {@link offsetsAt} has returned
    * @returns false if the visitor has stopped the read
@@ -130,6 +137,7 @@ export class TopicReader {
     const { isolation, onDamage, warn } = this.options
     const scan = new PartitionScan(this.brokers, range, {
       ...options,
+      prefetched: (await this.#readAhead?.take(range)) ?? [],
       topicId: this.topicId,
       isolation,
       times: testedRange(this.options.times),

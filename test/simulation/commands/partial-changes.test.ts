@@ -91,8 +91,12 @@ t.test('topics trim names the partitions that it has trimmed', (t) =>
     await createTopic(cluster)
     fail(cluster, 'DeleteRecords', 2, 'TOPIC_AUTHORIZATION_FAILED')
     const { stderr } = await run(cluster, 'topics trim t --before 1')
-    t.match(stderr, /\(trimmed: t-0; not trimmed: t-1 and t-2\)/)
-    t.equal((await samsa(cluster, ['export', 't'])).lines.length, 2)
+    const [, kept] = /\(trimmed: t-\d and t-\d; not trimmed: t-(\d)\)/.exec(stderr) ?? []
+    const { lines } = await samsa(cluster, ['export', 't'])
+    t.strictSame(
+      lines.map((line) => `${JSON.parse(line).partition}`),
+      [kept],
+    )
   }),
 )
 

@@ -8,7 +8,7 @@ export type OptionName = 'partition' | 'from' | 'until' | 'search' | 'uncommitte
 type Test = (record: WrittenRecord) => boolean
 
 export interface Selection {
-  readonly args: string[]
+  readonly args: readonly string[]
   /** Whether the options select a record, apart from `--max` and `--last`. */
   readonly matches: Test
   /** The records that the options select now, in the order of the output. */

@@ -4,6 +4,7 @@ import { CommandCluster } from './cluster.js'
 import { simulatePacedWrite } from './paced-writes.js'
 import { simulatePosition } from './positions.js'
 import { READ_COMMANDS, simulateRead } from './reads.js'
+import { simulateRoundTrips } from './round-trips.js'
 import { simulateSeveralTopics } from './several-topics.js'
 import { simulateWrite, WRITE_COMMANDS } from './writes.js'
 
@@ -16,6 +17,8 @@ const PACED_INTERVAL = 4
 const SEVERAL_INTERVAL = 5
 /** One in this number of seeds also archives a topic. */
 const ARCHIVE_INTERVAL = 5
+/** One in this number of seeds also compares round trips. */
+const ROUND_TRIP_INTERVAL = 5
 
 /**
  * Runs one command with generated options and disturbances. Consecutive seeds run different commands.
@@ -37,5 +40,6 @@ export async function simulateCommand(seed: number, isVaried = true): Promise<st
   if (isVaried && seed % PACED_INTERVAL === 0) events.push(...(await run(simulatePacedWrite)))
   if (isVaried && seed % SEVERAL_INTERVAL === 1) events.push(...(await run(simulateSeveralTopics)))
   if (isVaried && seed % ARCHIVE_INTERVAL === 2) events.push(...(await run(simulateArchive)))
+  if (isVaried && seed % ROUND_TRIP_INTERVAL === 3) await run(simulateRoundTrips)
   return events
 }

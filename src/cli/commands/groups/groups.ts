@@ -253,10 +253,16 @@ async function newOffsets(call: CommandContext, position: Position): Promise<New
   const missing = only.find((each) => !selected.some(({ partition }) => partition === each))
   if (missing !== undefined) throw unknownPartitionError(names.join(), missing)
   const offsets: NewOffset[] = []
-  for (const bounds of await boundsOf(kafka.brokers, selected)) {
-    const found = call.has('dry-run')
-      ? await previewPosition(kafka.brokers, bounds, position)
-      : await resolvePosition(kafka.brokers, bounds, position, { toleratesErrors: true })
+  const allBounds = await boundsOf(kafka.brokers, selected)
+  const results = await Promise.all(
+    allBounds.map((bounds) =>
+      call.has('dry-run')
+        ? previewPosition(kafka.brokers, bounds, position)
+        : resolvePosition(kafka.brokers, bounds, position, { toleratesErrors: true }),
+    ),
+  )
+  for (const [i, bounds] of allBounds.entries()) {
+    const found = results[i]!
     const { offset, timestampMs = null } = found
     if ('offset' in position && position.offset !== offset) {
       // rpk reads such a number as a time.

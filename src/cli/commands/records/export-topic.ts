@@ -137,6 +137,7 @@ async function readAll(
 ): Promise<void> {
   reportMistakes(call, parseRange(call))
   const lines: ExportedLine[] = []
+  reader.expect(ranges)
   for (const range of ranges) {
     const visit: Visit = (batch, at, record) => {
       lines.push(exportedLine({ partition: range.partition, batch, at, record }))

@@ -19,6 +19,10 @@ export async function lastRecords(
 ): Promise<readonly DecodedRecord[]> {
   let records: readonly DecodedRecord[] = []
   for (const { reader, ranges } of opened) {
+    const firstStep = Math.min(count, MAX_STEP)
+    reader.expect(
+      ranges.map((each) => ({ ...each, from: Math.max(each.from, each.to - firstStep) })),
+    )
     for (const range of ranges) {
       const read = () => readBackward(reader, range, selector.of(range.topic), count)
       const found = await set.attempt(range.topic, read)

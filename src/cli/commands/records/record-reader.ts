@@ -176,6 +176,7 @@ async function printFirstRecords(reading: Reading): Promise<boolean> {
 
 async function fetchFirst(reading: Reading, max: number): Promise<boolean> {
   const { reader, ranges } = (await openTopics(reading)).opened[0]!
+  reader.expect(ranges)
   let isTruncated = false
   for (const range of ranges) {
     const output = new LimitedOutput(reading.selector, reading.printer, max)
@@ -283,6 +284,7 @@ async function printExisting(
 ): Promise<void> {
   if (last !== undefined) return output.print(await lastRecords(topics, selector, last))
   await output.print([])
+  for (const { reader, ranges } of topics.opened) reader.expect(ranges)
   if (topics.set.isSeveral) return printMerged(topics.opened, selector, output, onError)
   const { reader, ranges } = topics.opened[0]!
   for (const range of ranges) {

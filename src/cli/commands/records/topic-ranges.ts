@@ -105,21 +105,24 @@ export async function resolveRanges(
   const starts = needsStarts ? await reader.offsetsAt(EARLIEST) : ends
   const { brokers, topicId } = reader
   const { from } = range
-  const searches: (readonly [bounds: OffsetRange, searched: OffsetRange])[] = []
-  // All lookups precede the first search, so that records which are deleted during a search are reported.
-  for (const partition of reader.partitions) {
+  const allBounds = reader.partitions.map((partition) => {
     const at = (offsets: Offsets): number => offsetIn(offsets, topic, partition)
-    const bounds = { topic, partition, from: Math.min(at(starts), at(ends)), to: at(ends) }
-    const searched =
-      'timeMs' in from ? await skipOlder(brokers, bounds, from.timeMs, { topicId }) : bounds
-    searches.push([bounds, searched])
-  }
-  const ranges: PartitionRange[] = []
-  for (const [bounds, searched] of searches) {
-    const start = await resolveStart(reader, range, searched)
-    const stableEnd = offsetIn(stableEnds, topic, bounds.partition)
-    ranges.push(await resolveEnd(reader, range, bounds, start, stableEnd))
-  }
+    return { topic, partition, from: Math.min(at(starts), at(ends)), to: at(ends) }
+  })
+  // All lookups precede the first search, so that records which are deleted during a search are reported.
+  const searched =
+    'timeMs' in from
+      ? await Promise.all(
+          allBounds.map((each) => skipOlder(brokers, each, from.timeMs, { topicId })),
+        )
+      : allBounds
+  const ranges = await Promise.all(
+    allBounds.map(async (bounds, i) => {
+      const start = await resolveStart(reader, range, searched[i]!)
+      const stableEnd = offsetIn(stableEnds, topic, bounds.partition)
+      return resolveEnd(reader, range, bounds, start, stableEnd)
+    }),
+  )
   await reader.requireSameTopic()
   warnAboutOpenEnds(reader, endOf(range), ranges, stableEnds)
   return ranges

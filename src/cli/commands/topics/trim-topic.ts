@@ -1,5 +1,5 @@
 import { Admin } from '../../../admin/admin.js'
-import { applyInOrder } from '../../../admin/changes.js'
+import { applyConcurrently } from '../../../admin/changes.js'
 import { boundsOf, type Position, resolvePosition, searchWarning } from '../../../admin/position.js'
 import type { Brokers } from '../../../client/brokers.js'
 import type { OffsetRange } from '../../../client/consumer/fetched-records.js'
@@ -33,12 +33,14 @@ export async function trimTopic(call: CommandContext): Promise<CommandOutput> {
   const partitions: { partition: number; logStartOffset: number }[] = []
   const kept: OffsetRange[] = []
   let isEmpty = true
-  for (const bounds of await boundsOf(brokers, selected)) {
-    // An aborted record that is newer than the time is kept too.
-    const found = await resolvePosition(brokers, bounds, position, {
-      isolation: 'read_uncommitted',
-      toleratesErrors: true,
-    })
+  const allBounds = await boundsOf(brokers, selected)
+  // An aborted record that is newer than the time is kept too.
+  const options = { isolation: 'read_uncommitted', toleratesErrors: true } as const
+  const results = await Promise.all(
+    allBounds.map((bounds) => resolvePosition(brokers, bounds, position, options)),
+  )
+  for (const [i, bounds] of allBounds.entries()) {
+    const found = results[i]!
     if ('offset' in position && position.offset > found.offset) {
       throw new Error(
         `${partitionName(bounds)} ends at offset ${found.offset}, before ${position.offset}; nothing was deleted`,
@@ -56,7 +58,7 @@ export async function trimTopic(call: CommandContext): Promise<CommandOutput> {
     name: partitionName({ topic, partition }),
     apply: () => admin.deleteRecords(topic, partition, logStartOffset),
   }))
-  await applyInOrder('trimmed', changes)
+  await applyConcurrently('trimmed', changes)
   const target = only === undefined ? topic : partitionName({ topic, partition: only })
   const end = describe(position, place)
   if (older) {
@@ -76,18 +78,15 @@ async function findOlder(
   ranges: readonly OffsetRange[],
   untilMs: number,
 ): Promise<string | undefined> {
-  for (const range of ranges) {
-    const to = Math.min(range.to, range.from + SAMPLED_OFFSETS)
-    const options = { toleratesErrors: true }
-    const { offset, timestampMs } = await findRecord(
-      brokers,
-      { ...range, to },
-      { untilMs },
-      options,
-    )
-    if (timestampMs !== undefined) return `offset ${offset} of ${partitionName(range)}`
-  }
-  return undefined
+  const examples = await Promise.all(
+    ranges.map(async (range) => {
+      const sample = { ...range, to: Math.min(range.to, range.from + SAMPLED_OFFSETS) }
+      const found = await findRecord(brokers, sample, { untilMs }, { toleratesErrors: true })
+      if (found.timestampMs === undefined) return undefined
+      return `offset ${found.offset} of ${partitionName(range)}`
+    }),
+  )
+  return examples.find((each) => each !== undefined)
 }
 
 function describe(position: Position, text: string): string {

@@ -1,0 +1,75 @@
+// Fetches from one partition, in a request that it shares with the concurrent fetches from the same leader.
+
+import { ErrorCode } from '../../protocol/errors.js'
+import { LOG_OVERHEAD } from '../../protocol/records/index.js'
+import type { Brokers, PartitionQuery } from '../brokers.js'
+import { queryPartition } from '../partition-query.js'
+import { isRetriablePartitionError } from '../retry.js'
+import {
+  type FetchedPartition,
+  type FetchLimits,
+  type FetchPosition,
+  fetchPartitions,
+  type Isolation,
+} from './fetch.js'
+
+const MAX_RESPONSE_BYTES = 16 * 1024 * 1024
+
+export type Leaders = Pick<Brokers, 'leader' | 'queryLeader'>
+type Limits = Pick<FetchLimits, 'isolation' | 'maxBytes'>
+
+interface SharedResult {
+  readonly fetched: FetchedPartition
+  /** The size of the largest first batch of any partition in the response; 0 if none has a whole batch. */
+  readonly largestBatchBytes: number
+}
+
+/** Returns the size of a partition's first batch, or 0 unless the response has all of it. */
+export function firstBatchBytes({ records }: FetchedPartition): number {
+  if (!records || records.length < LOG_OVERHEAD) return 0
+  // The reader reports a size that is too small.
+  const bytes = LOG_OVERHEAD + Math.max(0, records.readInt32BE(LOG_OVERHEAD - 4))
+  return bytes <= records.length ? bytes : 0
+}
+
+const fetchQuery = (isolation: Isolation): PartitionQuery<FetchPosition, SharedResult> => ({
+  key: `Fetch ${isolation}`,
+  send: async (leader, positions) => {
+    const wantedBytes = positions.reduce((sum, { maxBytes }) => sum + maxBytes!, 0)
+    const maxBytes = Math.min(wantedBytes, MAX_RESPONSE_BYTES)
+    const results = await fetchPartitions(leader, positions, { isolation, maxBytes })
+    const largestBatchBytes = results.reduce((max, each) => Math.max(max, firstBatchBytes(each)), 0)
+    return results.map((fetched) => ({ fetched, largestBatchBytes }))
+  },
+})
+
+/**
+ * Only the first batch of a response may exceed a size limit, so the result can lack records that the leader has.
+ *
+ * @throws KafkaError
+ */
+export function tryFetchShared(
+  brokers: Leaders,
+  position: FetchPosition,
+  { isolation, maxBytes }: Limits,
+): Promise<SharedResult> {
+  const route = { topicId: position.topicId, isRetriable: isRetriablePartitionError }
+  return queryPartition(brokers, fetchQuery(isolation), { ...position, maxBytes }, route)
+}
+
+/** Like {@link tryFetchShared}, but repeats the fetch while other partitions may have displaced its records. */
+export async function fetchShared(
+  brokers: Leaders,
+  position: FetchPosition,
+  limits: Limits,
+): Promise<FetchedPartition> {
+  let { maxBytes } = limits
+  for (;;) {
+    const result = await tryFetchShared(brokers, position, { ...limits, maxBytes })
+    const { fetched, largestBatchBytes } = result
+    const hasResult = fetched.errorCode !== ErrorCode.NONE || firstBatchBytes(fetched) > 0
+    if (hasResult || largestBatchBytes === 0) return fetched
+    // The partitions of a topic usually have batches of similar sizes.
+    maxBytes = Math.max(maxBytes, 2 * largestBatchBytes)
+  }
+}
