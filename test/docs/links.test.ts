@@ -71,6 +71,33 @@ t.test('project files that the pages mention exist', async (t) => {
   }
 })
 
+t.test('the npm scripts that the pages and the tests of the docs name exist', async (t) => {
+  const { scripts } = JSON.parse(readFileSync('package.json', 'utf8'))
+  const tests = execFileSync('git', ['ls-files', 'test/docs/*.test.ts'], { encoding: 'utf8' })
+  // The changelog describes earlier releases, and an example has its own scripts.
+  const current = pages.filter((page) => page !== 'CHANGELOG.md' && !page.startsWith('examples/'))
+  for (const file of [...current, ...tests.trim().split('\n')]) {
+    for (const [, name] of readFileSync(file, 'utf8').matchAll(
+      /npm run (?:--\S+ )*([a-z][\w:-]*)/g,
+    )) {
+      t.ok(Object.hasOwn(scripts, name!), `${file}: ${name}`)
+    }
+  }
+})
+
+t.test(
+  'Dependencies lists each source file with an undocumented or experimental Node API',
+  async (t) => {
+    const search = ['grep', '-lE', "\\b_handle\\b|undocumented|'node:ffi'", '--', 'src']
+    const files = execFileSync('git', search, { encoding: 'utf8' }).trim().split('\n')
+    const page = readFileSync('docs/dependencies.md', 'utf8')
+    t.strictSame(
+      files.filter((file) => !page.includes(`\`${file}\``)),
+      [],
+    )
+  },
+)
+
 t.test("the manual's index lists every page", async (t) => {
   const listed = new Set([join('docs/README.md'), ...targetsOf('docs/README.md')])
   const manual = pages.filter((page) => /^docs\/(?!protocol\/)/.test(page))
