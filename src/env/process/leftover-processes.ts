@@ -1,14 +1,20 @@
 import fs from 'node:fs'
-import { type Clock, pause } from '../time/clock.js'
+import { type Clock, pause, type Timer } from '../time/clock.js'
 import type { Interruption } from './signal-relay.js'
 
 const POLL_MS = 50
+/** Interval in ms at which the processes of a running command are inspected. */
+const SAMPLE_MS = 500
 /** Maximum time in ms for the processes to clean up. Slower ones keep running. */
 export const CLEANUP_MS = 10_000
-/** The bits in a signal mask of the signals that a script's shell makes its background jobs ignore. */
-const KEYBOARD_SIGNALS: Partial<Record<NodeJS.Signals, bigint>> = {
-  SIGINT: 0b010n,
-  SIGQUIT: 0b100n,
+const [SIGINT_BIT, SIGQUIT_BIT] = [0b010n, 0b100n]
+/**
+ * A process that ignores one of these has not been stopped by the signal. A script's shell makes its background jobs
+ * ignore SIGINT and SIGQUIT, but the JVM handles SIGQUIT anyway, and continues.
+ */
+const IGNORED_BITS: Partial<Record<NodeJS.Signals, bigint>> = {
+  SIGINT: SIGINT_BIT,
+  SIGQUIT: SIGINT_BIT | SIGQUIT_BIT,
 }
 
 interface Leftover {
@@ -17,37 +23,72 @@ interface Leftover {
   readonly ignoredSignals: bigint
 }
 
-/**
- * Waits for the processes that an interrupted command has left, and sends SIGTERM to those that the signal has not
- * reached. It spares daemons, which have their own process group. It needs Linux.
- *
- * @param variable `NAME=VALUE`, which only the command's descendants have inherited
- * @param isRepeated tests whether a further signal has arrived, which ends the wait
- */
-export async function endLeftovers(
-  commandPid: number,
-  variable: string,
-  { signal, reachedGroup }: Interruption,
-  clock: Clock,
-  isRepeated: () => boolean,
-): Promise<void> {
-  if (!fs.existsSync('/proc/self/stat')) return
-  const groups = [groupOf('self'), commandPid]
-  const signalBit = KEYBOARD_SIGNALS[signal] ?? 0n
-  const wasReached = ({ ignoredSignals }: Leftover): boolean =>
-    reachedGroup && (ignoredSignals & signalBit) === 0n
-  const find = (): Leftover[] => findLeftovers(groups, variable)
-  const deadlineMs = clock.monotonicMs() + CLEANUP_MS
-  const waitWhile = async (condition: () => boolean): Promise<void> => {
-    while (condition() && clock.monotonicMs() < deadlineMs && !isRepeated())
-      await pause(clock, POLL_MS)
+/** The processes that remain after an interrupted command. Daemons have their own group, and are spared. It needs Linux. */
+export class LeftoverProcesses {
+  /**
+   * By pid, the signals that a process has ignored in every sample. Many programs ignore SIGINT once they have received
+   * it, so a mask from after the signal cannot tell a cleanup from a background job.
+   */
+  #alwaysIgnored = new Map<number, bigint>()
+  #timer: Timer | undefined
+  readonly #hasProc = fs.existsSync('/proc/self/stat')
+
+  /** @param variable `NAME=VALUE`, which only the command's descendants have inherited */
+  constructor(
+    private readonly commandPid: number,
+    private readonly variable: string,
+    private readonly clock: Clock,
+  ) {
+    if (this.#hasProc) this.#scheduleSample()
   }
-  // A cleanup may still need the others, such as a server in the background.
-  await waitWhile(() => find().some(wasReached))
-  for (const leftover of find()) {
-    if (!wasReached(leftover)) terminateIfPermitted(leftover.pid)
+
+  stopSampling(): void {
+    this.#timer?.cancel()
   }
-  await waitWhile(() => find().length > 0)
+
+  /**
+   * Waits for the processes, and sends SIGTERM to those that the signal has not reached.
+   *
+   * @param isRepeated tests whether a further signal has arrived, which ends the wait
+   */
+  async end({ signal, reachedGroup }: Interruption, isRepeated: () => boolean): Promise<void> {
+    if (!this.#hasProc) return
+    const { clock } = this
+    const bits = IGNORED_BITS[signal] ?? 0n
+    const wasReached = ({ ignoredSignals }: Leftover): boolean =>
+      reachedGroup && (ignoredSignals & bits) === 0n
+    const deadlineMs = clock.monotonicMs() + CLEANUP_MS
+    const waitWhile = async (condition: () => boolean): Promise<void> => {
+      while (condition() && clock.monotonicMs() < deadlineMs && !isRepeated())
+        await pause(clock, POLL_MS)
+    }
+    // A cleanup may still need the others, such as a server in the background.
+    await waitWhile(() => this.#sample().some(wasReached))
+    for (const leftover of this.#sample()) {
+      if (!wasReached(leftover)) terminateIfPermitted(leftover.pid)
+    }
+    await waitWhile(() => this.#sample().length > 0)
+  }
+
+  #scheduleSample(): void {
+    this.#timer = this.clock.after(SAMPLE_MS, () => {
+      this.#sample()
+      this.#scheduleSample()
+    })
+  }
+
+  #sample(): Leftover[] {
+    const found = findLeftovers([groupOf('self'), this.commandPid], this.variable).map(
+      ({ pid, ignoredSignals }) => {
+        return {
+          pid,
+          ignoredSignals: ignoredSignals & (this.#alwaysIgnored.get(pid) ?? ignoredSignals),
+        }
+      },
+    )
+    this.#alwaysIgnored = new Map(found.map(({ pid, ignoredSignals }) => [pid, ignoredSignals]))
+    return found
+  }
 }
 
 function findLeftovers(groups: readonly number[], variable: string): Leftover[] {

@@ -75,20 +75,47 @@ t.test("Ctrl-C ends a script's background job, and prints no report", LINUX, asy
   t.notMatch(job.output, /report|warning/)
 })
 
-t.test('Ctrl-C ends a background service that handles SIGQUIT', LINUX, async (t) => {
-  const command = ['bash', '-c', '"$@" & sleep 300', '-', ...python('program.py'), 'service']
-  const job = new Job(t, CTRL_C, [...SAMSA, 'exec', '--', ...command])
+const RUNNER = fileURLToPath(new URL('unlimited-cleanup.js', import.meta.url))
+
+for (const signal of ['SIGINT', 'SIGQUIT'] as const) {
+  t.test(`${signal} ends a background service that handles SIGQUIT`, LINUX, async (t) => {
+    const command = [
+      'sh',
+      '-c',
+      'ulimit -c 0; "$@" & sleep 300',
+      '-',
+      ...python('program.py'),
+      'service',
+    ]
+    const job = new Job(t, CTRL_C, [...SAMSA, 'exec', '--', ...command])
+    await until(() => job.read('events') !== '', 'the service to start')
+    await job.settle()
+    job.signalGroup(signal)
+    await job.ended()
+    t.equal(job.end, signal === 'SIGINT' ? signal : 131)
+    t.match(job.read('events'), /^ready\n(thread dump\n)?SIGTERM\n$/)
+  })
+}
+
+t.test('a service that ignores SIGINT during its cleanup gets no SIGTERM', LINUX, async (t) => {
+  const command = ['sh', '-c', '"$@" & sleep 300', '-', ...python('program.py'), 'guarded']
+  const job = new Job(t, CTRL_C, [process.execPath, RUNNER, ...command])
+  const afterTimers = (count: number) => {
+    const end = job.output.split('.').length + count
+    return until(() => job.output.split('.').length >= end, 'samsa to inspect the processes')
+  }
   await until(() => job.read('events') !== '', 'the service to start')
+  await afterTimers(2)
   await job.interrupt()
+  await afterTimers(2)
+  fs.writeFileSync(join(job.directory, 'gate'), '')
   await job.ended()
-  t.equal(job.end, 'SIGINT')
-  t.equal(job.read('events'), 'ready\nSIGTERM\n')
+  t.equal(job.read('events'), 'ready\nSIGINT\ncleaned up\n')
 })
 
 t.test('a later Ctrl-C ends the wait for a cleanup, and the background jobs', LINUX, async (t) => {
-  const runner = fileURLToPath(new URL('unlimited-cleanup.js', import.meta.url))
   const command = ['bash', '-c', 'sleep 300 & exec "$@"', '-', ...python('program.py'), 'parent']
-  const job = new Job(t, CTRL_C, [process.execPath, runner, ...command])
+  const job = new Job(t, CTRL_C, [process.execPath, RUNNER, ...command])
   await until(() => job.read('events') !== '', 'the program to start')
   await job.interrupt()
   t.equal(job.end, undefined)

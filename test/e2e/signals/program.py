@@ -6,6 +6,7 @@ plain    has no signal handler
 cleanup  cleans up, and then ends by the signal
 code     cleans up, and exits with 7
 parent   has no signal handler, and waits for a child in the mode "cleanup"
+guarded  like "cleanup", but ignores SIGINT once it has received it, as a Go service in the background does
 service  handles SIGQUIT even if it was ignored, as the JVM and Go do, and exits after a stop signal
 """
 
@@ -27,14 +28,19 @@ def on_signal(number, _):
     log(signal.Signals(number).name)
     if mode == "service":
         sys.exit()
+    if mode == "guarded":
+        signal.signal(signal.SIGINT, signal.SIG_IGN)
 
 
 for each in (signal.SIGHUP, signal.SIGINT, signal.SIGTERM):
     if signal.getsignal(each) != signal.SIG_IGN:
-        signal.signal(each, on_signal if mode in ("cleanup", "code", "service") else signal.SIG_DFL)
+        signal.signal(each, on_signal if mode in ("cleanup", "code", "guarded", "service") else signal.SIG_DFL)
 
 if mode == "service":
     signal.signal(signal.SIGQUIT, lambda *_: log("thread dump"))
+
+if mode == "guarded":
+    signal.signal(signal.SIGINT, on_signal)
 
 if mode == "parent":
     os.spawnl(os.P_WAIT, sys.executable, sys.executable, "-S", __file__, "cleanup")
