@@ -1,3 +1,4 @@
+import { nextTick } from '../env/time/machine-time.js'
 import { partitionName, type TopicPartition } from '../protocol/topic-partition.js'
 
 interface Waiting<Item, Result> {
@@ -33,7 +34,11 @@ export class RequestCombiner<Item extends TopicPartition, Result> {
       const taken = this.#takeDistinct()
       try {
         const results = await this.send(taken.map(({ item }) => item))
-        for (const [i, { resolve }] of taken.entries()) resolve(results[i]!)
+        for (const [i, { resolve }] of taken.entries()) {
+          resolve(results[i]!)
+          // Node releases a decompressed batch only in the next tick, which must not wait for all callers.
+          await new Promise<void>((done) => nextTick(done))
+        }
       } catch (error) {
         // As on a failed connection, the waiting calls fail too. Otherwise, they could wait for a second timeout.
         for (const { reject } of [...taken, ...this.#waiting.splice(0)]) reject(error)

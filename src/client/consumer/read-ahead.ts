@@ -3,9 +3,12 @@ import type { FetchedPartition, FetchPosition, Isolation } from './fetch.js'
 import { FetchedRecords, type OffsetRange } from './fetched-records.js'
 import { firstBatchBytes, type Leaders, tryFetchShared } from './shared-fetch.js'
 
-/** The number of ranges whose starts are fetched together, and the size of each start. */
+/** The maximum number of ranges whose starts are fetched together, and the size of each start. */
 export const READ_AHEAD_RANGES = 256
 const START_BYTES = 64 * 1024
+/** The caller may stop early. The ranges of one step therefore have about this number of offsets, or a multiple of those read. */
+export const MIN_STEP_OFFSETS = 1000
+const STEP_GROWTH = 4
 
 const keyOf = ({ partition, from, to }: OffsetRange): string => `${partition}:${from}-${to}`
 
@@ -13,6 +16,7 @@ const keyOf = ({ partition, from, to }: OffsetRange): string => `${partition}:${
 export class ReadAhead {
   /** The ranges that have not been requested, by key and in the order of their reads. */
   readonly #waiting: Map<string, OffsetRange>
+  #takenOffsets = 0
   readonly #requested = new Map<string, Promise<FetchedPartition[]>>()
 
   constructor(
@@ -30,13 +34,17 @@ export class ReadAhead {
   async take(range: OffsetRange): Promise<FetchedPartition[]> {
     const key = keyOf(range)
     if (this.#waiting.has(key)) this.#requestNext()
+    this.#takenOffsets += range.to - range.from
     const responses = this.#requested.get(key)
     this.#requested.delete(key)
     return responses ?? []
   }
 
   #requestNext(): void {
+    let offsets = Math.max(MIN_STEP_OFFSETS, STEP_GROWTH * this.#takenOffsets)
     for (const [key, range] of [...this.#waiting].slice(0, READ_AHEAD_RANGES)) {
+      if (offsets <= 0) return
+      offsets -= range.to - range.from
       const responses = this.#fetchStart(range)
       this.#waiting.delete(key)
       this.#requested.set(key, responses)

@@ -70,6 +70,6 @@ export async function fetchShared(
     const hasResult = fetched.errorCode !== ErrorCode.NONE || firstBatchBytes(fetched) > 0
     if (hasResult || largestBatchBytes === 0) return fetched
     // The partitions of a topic usually have batches of similar sizes.
-    maxBytes = Math.max(maxBytes, 2 * largestBatchBytes)
+    maxBytes = Math.max(maxBytes, Math.ceil(1.25 * largestBatchBytes))
   }
 }

@@ -1,6 +1,6 @@
 // Cases with many partitions that the generated runs do not include.
 import t from 'tap'
-import { READ_AHEAD_RANGES } from '../../../src/client/consumer/read-ahead.js'
+import { MIN_STEP_OFFSETS, READ_AHEAD_RANGES } from '../../../src/client/consumer/read-ahead.js'
 import { DEFAULT_MAX_IN_FLIGHT } from '../../../src/client/socket-transport.js'
 import { PooledResponse } from '../../../src/network/handler.js'
 import { ErrorCode } from '../../../src/protocol/errors.js'
@@ -102,17 +102,32 @@ t.test('partitions without records in their responses wait together', (t) =>
   }),
 )
 
-t.test('a read that ends in its first partition fetches no other', (t) =>
+t.test('a read that stops early fetches few other partitions', (t) =>
   CommandCluster.run(1, async (cluster) => {
-    await createTopic(cluster, 6)
+    const topic = new ModelTopic(cluster, 't', {
+      partitions: 40,
+      replicas: 1,
+      valueBytes: 10,
+      hasKeys: false,
+    })
+    await topic.create()
+    const perPartition = MIN_STEP_OFFSETS / 5
+    for (const partition of topic.indexes) await topic.append(partition, perPartition)
     const fetched = new Set<number>()
     cluster.hooks.add((api, { request }) => {
       if (api !== 'Fetch') return
       for (const { partition } of (request as FetchRequest).topics[0]!.partitions)
         fetched.add(partition)
     })
-    t.equal((await samsa(cluster, ['consume', 't', '-e', '-n', '1'])).lines.length, 1)
-    t.strictSame([...fetched], [0])
+    const fetchedFor = async (partitions: number): Promise<number> => {
+      fetched.clear()
+      const count = `${partitions * perPartition - 1}`
+      await samsa(cluster, ['consume', 't', '-e', '-n', count])
+      return fetched.size
+    }
+    t.equal(await fetchedFor(1), 1)
+    t.equal(await fetchedFor(2), 1 + 5)
+    t.equal(await fetchedFor(7), 6 + 4 * 6)
   }),
 )
 

@@ -39,7 +39,7 @@ t.test('repeated and later partitions share the next request', async (t) => {
     requests.map(({ partitions }) => `${partitions}`),
     ['0,1', '0,2,3'],
   )
-  t.ok(state.isIdle)
+  await until(() => state.isIdle, 'the combiner to be idle')
 })
 
 t.test('a failure also rejects the waiting partitions, and a retry is sent', async (t) => {
@@ -58,4 +58,18 @@ t.test('a failure also rejects the waiting partitions, and a retry is sent', asy
 t.test('results are matched by partition', async (t) => {
   t.strictSame(inOrderOf([at(1), at(0)], [at(0), at(1)]), [at(1), at(0)])
   t.throws(() => inOrderOf([at(0), at(1)], [at(0)]), /t-1 is missing from the response/)
+})
+
+t.test('the ticks of a caller run before the next caller continues', async (t) => {
+  const { add, request } = manualCombiner()
+  const events: string[] = []
+  const callers = [0, 1].map(async (partition) => {
+    await add(partition)
+    events.push(`caller ${partition}`)
+    process.nextTick(() => events.push(`tick ${partition}`))
+  })
+  const first = await request(0)
+  first.finish()
+  await Promise.all(callers)
+  t.strictSame(events.slice(0, 3), ['caller 0', 'tick 0', 'caller 1'])
 })

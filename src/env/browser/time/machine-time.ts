@@ -62,5 +62,7 @@ export const clearTimeout: typeof Node.clearTimeout = (handle) => {
 export const clearInterval: typeof Node.clearInterval = clearTimeout
 export const setImmediate: typeof Node.setImmediate = (task) => timeline.enqueue(task)
 export const queueMicrotask: typeof Node.queueMicrotask = (task) => globalThis.queueMicrotask(task)
+/** A browser has only the microtask queue. */
+export const nextTick = queueMicrotask
 export const monotonicMs: typeof Node.monotonicMs = () => timeline.clock.now()
 export const wallClockMs: typeof Node.wallClockMs = () => startMs + timeline.clock.now()
