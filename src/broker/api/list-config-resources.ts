@@ -58,7 +58,7 @@ function namesOf(image: MetadataImage, type: ConfigResourceType): readonly strin
       return [...image.topicsByName.keys()]
     case BROKER:
     case BROKER_LOGGER:
-      return [...image.brokers.values()].filter(({ fenced }) => !fenced).map(({ id }) => `${id}`)
+      return [...image.brokers.keys()].map(String)
     default:
       return image.configuredResources(type)
   }

@@ -395,3 +395,13 @@ t.test('ListConfigResources', async (t) => {
   t.strictSame(await list(1, { resourceTypes: [GROUP] }), [0, [GROUP, 'g']])
   t.strictSame(await list(1, { resourceTypes: [TOPIC, 77] }), [ErrorCode.UNSUPPORTED_VERSION])
 })
+
+t.test('ListConfigResources includes a broker that is down', async (t) => {
+  const services = servicesOf({ state: stateOf(broker(1), broker(2, true)) })
+  const request = { resourceTypes: [BROKER, BROKER_LOGGER] }
+  const { configResources } = await sendRequest(listConfigResources(services), 1, request)
+  t.strictSame(
+    configResources.map((it: Body) => it.resourceName),
+    ['1', '2', '1', '2'],
+  )
+})
