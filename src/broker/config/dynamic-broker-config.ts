@@ -1,25 +1,36 @@
 import { AdjustableLogger, type Logger, type LogThreshold } from '../../env/logger.js'
 import { BrokerConfig } from '../../metadata/config/broker-config.js'
 import { validateDynamicUpdate } from '../../metadata/config/broker-config-rules.js'
-import { brokerConfigs, brokerQuotaConfigs } from '../../metadata/config/broker-configs.js'
+import { brokerConfigs, type brokerQuotaConfigs } from '../../metadata/config/broker-configs.js'
 import type { ConfigTable } from '../../metadata/config/config-def.js'
 import { ConfigException } from '../../metadata/config/config-exception.js'
 import { resolveConfigVariables } from '../../metadata/config/config-providers.js'
-import { formatValue, parseKey } from '../../metadata/config/parse.js'
+import { isFixed, reasonToIgnore, requireParsable } from '../../metadata/config/dynamic-entries.js'
+import { formatValue } from '../../metadata/config/parse.js'
 import { ConfigResourceType } from '../../metadata/config/resource.js'
 import { withValidSegmentBytes } from '../../metadata/config/stored-configs.js'
-import { withoutListenerPrefix } from '../../metadata/config/synonyms.js'
 import {
   addedProblem,
   brokerProblems,
   dynamicValueProblems,
 } from '../../metadata/config/tolerated-values.js'
 import { TopicConfig } from '../../metadata/config/topic-config.js'
-import { isPerBroker, isReadOnly, needsListenerPrefix } from '../../metadata/config/update-mode.js'
+import { isPerBroker, needsListenerPrefix } from '../../metadata/config/update-mode.js'
 import type { MetadataImage } from '../../metadata/image.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 
 const NONE: ReadonlyMap<string, string> = new Map()
+
+/** A dynamic config in the metadata log. */
+interface StoredEntry {
+  /** This node's id, or empty for a default of the cluster. */
+  readonly resourceName: string
+  readonly name: string
+  readonly text: string
+}
+
+const settingsOf = (entries: readonly StoredEntry[]): Map<string, string> =>
+  new Map(entries.map(({ name, text }) => [name, text]))
 
 /**
  * A node's effective configuration. Dynamic per-broker configs override dynamic cluster-wide
@@ -78,24 +89,57 @@ export class DynamicBrokerConfig {
     return new TopicConfig(this.#current, withValidSegmentBytes(overrides, this.#current))
   }
 
-  /**
-   * Applies the configs from the metadata log. If a value is invalid, the effective configuration
-   * stays unchanged.
-   */
+  /** Applies the configs from the metadata log. An unusable entry causes a warning, and does not affect the others. */
   update(image: MetadataImage): void {
-    this.#ofAllBrokers = withValidSegmentBytes(
-      image.configs(ConfigResourceType.BROKER, ''),
-      this.#current,
-    )
-    this.#ofBroker = withValidSegmentBytes(
-      image.configs(ConfigResourceType.BROKER, String(this.#current.nodeId)),
-      this.#current,
-    )
-    try {
-      this.#current = this.#with(this.#ofAllBrokers, this.#ofBroker)
-    } catch (error) {
-      this.logger.error({ reason: String(error) }, 'Failed to apply dynamic broker configuration')
+    const stored = ['', String(this.#current.nodeId)].flatMap((resourceName) => {
+      const settings = image.configs(ConfigResourceType.BROKER, resourceName)
+      const entries = [...withValidSegmentBytes(settings, this.#current)]
+      return entries.map(([name, text]): StoredEntry => ({ resourceName, name, text }))
+    })
+    const ignored = new Map<StoredEntry, string>()
+    for (const entry of stored) {
+      const reason = reasonToIgnore(this.#current.table, entry.resourceName, entry.name, entry.text)
+      if (reason !== undefined) ignored.set(entry, reason)
     }
+    const usable = stored.filter((entry) => !ignored.has(entry))
+    const conflicts = this.#tryApply(usable) === undefined ? [] : this.#applyEach(usable)
+    for (const [{ resourceName, name }, reason] of [...ignored, ...conflicts]) {
+      const owner = resourceName === '' ? 'the cluster' : `broker ${resourceName}`
+      this.#warn(name, `Ignoring the dynamic config ${name} of ${owner}: ${reason}`)
+    }
+  }
+
+  /** Applies exactly these entries, unless they are invalid together. @returns the reason in that case */
+  #tryApply(entries: readonly StoredEntry[]): string | undefined {
+    const ofAllBrokers = settingsOf(entries.filter(({ resourceName }) => resourceName === ''))
+    const ofBroker = settingsOf(entries.filter(({ resourceName }) => resourceName !== ''))
+    try {
+      this.#current = this.#with(ofAllBrokers, ofBroker)
+    } catch (error) {
+      return (error as Error).message
+    }
+    this.#ofAllBrokers = ofAllBrokers
+    this.#ofBroker = ofBroker
+    return undefined
+  }
+
+  /** Applies each entry that fits the earlier ones. @returns the others, with their reasons */
+  #applyEach(entries: readonly StoredEntry[]): Map<StoredEntry, string> {
+    const applied: StoredEntry[] = []
+    const rejected = new Map<StoredEntry, string>()
+    this.#tryApply(applied)
+    // An entry can depend on a later one, such as a connection limit of 0 on its overrides.
+    for (let isGrowing = true; isGrowing; ) {
+      const pending = entries.filter((entry) => !applied.includes(entry))
+      rejected.clear()
+      for (const entry of pending) {
+        const reason = this.#tryApply([...applied, entry])
+        if (reason === undefined) applied.push(entry)
+        else rejected.set(entry, reason)
+      }
+      isGrowing = rejected.size < pending.length
+    }
+    return rejected
   }
 
   /**
@@ -116,7 +160,7 @@ export class DynamicBrokerConfig {
     requireDynamic(names)
     try {
       requireNoneAdded((each) => dynamicValueProblems(table, each), stored, settings)
-      for (const [name, text] of settings) requireParsable(this.#current, name, text)
+      for (const [name, text] of settings) requireParsable(table, name, text)
       if (!perBroker) requireClusterWide(names)
       const next = perBroker
         ? this.#with(this.#ofAllBrokers, settings)
@@ -157,7 +201,6 @@ export function isListConfig(name: string): boolean | undefined {
 
 /** Kafka's `DynamicBrokerConfig.validateConfigs`. */
 function requireDynamic(names: readonly string[]): void {
-  const isFixed = (name: string) => Object.hasOwn(brokerConfigs, name) && isReadOnly(name)
   rejectIfAny(names.filter(isFixed), 'Cannot update these configs dynamically')
   rejectIfAny(
     names.filter(needsListenerPrefix),
@@ -175,11 +218,4 @@ function requireClusterWide(names: readonly string[]): void {
 function rejectIfAny(names: readonly string[], reason: string): void {
   if (names.length === 0) return
   throw new KafkaError(ErrorCode.INVALID_REQUEST, `${reason}: [${names.join(', ')}]`)
-}
-
-/** A listener-prefixed config has the same type as the config without the prefix. */
-function requireParsable(config: BrokerConfig, name: string, text: string): void {
-  const table: ConfigTable = { ...config.table, ...brokerQuotaConfigs }
-  const base = withoutListenerPrefix(name) ?? name
-  if (Object.hasOwn(table, base)) parseKey(base, table[base]!, text)
 }

@@ -1,4 +1,5 @@
 import type { BrokerConfig } from '../../metadata/config/broker-config.js'
+import { reasonToIgnore } from '../../metadata/config/dynamic-entries.js'
 import { formatValue } from '../../metadata/config/parse.js'
 import { ConfigResourceType } from '../../metadata/config/resource.js'
 import { brokerConfigSynonyms, type TopicConfigName } from '../../metadata/config/synonyms.js'
@@ -38,16 +39,21 @@ export function effectiveTopicConfig(
 ): EffectiveConfig {
   const own = overrides.get(name)
   if (own !== undefined) return { name, value: own, source: Source.TOPIC }
+  const stored = (resourceName: string) => (brokerName: string) => {
+    const text = image.configs(ConfigResourceType.BROKER, resourceName).get(brokerName)
+    if (text === undefined) return undefined
+    return reasonToIgnore(config.table, resourceName, brokerName, text) ? undefined : text
+  }
   const layers = [
-    [Source.DYNAMIC_BROKER, image.configs(ConfigResourceType.BROKER, String(config.nodeId))],
-    [Source.DYNAMIC_DEFAULT_BROKER, image.configs(ConfigResourceType.BROKER, '')],
-    [Source.STATIC_BROKER, config.originals],
+    [Source.DYNAMIC_BROKER, stored(String(config.nodeId))],
+    [Source.DYNAMIC_DEFAULT_BROKER, stored('')],
+    [Source.STATIC_BROKER, (brokerName: string) => config.originals.get(brokerName)],
   ] as const
   const key = config.topicTable[name]
   const synonym = key.inherits
-  for (const [source, settings] of synonym ? layers : []) {
+  for (const [source, textOf] of synonym ? layers : []) {
     for (const brokerName of brokerConfigSynonyms(synonym!)) {
-      const value = settings.get(brokerName)
+      const value = textOf(brokerName)
       if (value !== undefined) return { name, value: inMilliseconds(brokerName, value), source }
     }
   }

@@ -61,6 +61,7 @@ import { shareOffsets } from './share-offsets.js'
 import { shareOtherGroups } from './share-other-groups.js'
 import { shareState } from './share-state.js'
 import { shareSwitchedOff } from './share-switched-off.js'
+import { storedConfigs } from './stored-configs.js'
 import { streamsGroups } from './streams-groups.js'
 import { streamsHistories } from './streams-histories.js'
 import { streamsStatic } from './streams-static.js'
@@ -87,6 +88,7 @@ export const scripts: readonly Script[] = [
   logDirectories,
   configs,
   brokerConfigurations,
+  storedConfigs,
   acls,
   aclRules,
   clientQuotas,
