@@ -36,7 +36,7 @@ import { openListeners } from './endpoints.js'
 import type { NodeSecurity } from './listener-security.js'
 import { type FencedBroker, registerAndLoadLogs, waitForMetadata } from './log-startup.js'
 import type { MetadataQuorum } from './metadata-quorum.js'
-import { metadataLoaded } from './metadata-waiters.js'
+import { metadataLoaded, unfencingLoaded } from './metadata-waiters.js'
 import { startCoordinators } from './node-coordinators.js'
 import { NodeReplication } from './node-replication.js'
 import { type ClusterLog, type ServerOptions, SharedServer } from './shared-server.js'
@@ -261,6 +261,8 @@ export class BrokerServer {
     // Unfencing elects only the replicas that the metadata assigns to an online directory.
     await shared.failure.race(fenced.assignments.flush())
     await shared.failure.race(fenced.lifecycle.unfence())
+    // librdkafka does not ask again soon after a Metadata response without brokers.
+    await shared.failure.race(unfencingLoaded(loader, nodeId, clocks.pacing))
     shared.isStarted = true
     join(controller)
     return {

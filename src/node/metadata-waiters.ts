@@ -9,6 +9,8 @@ import type { RaftDriver } from '../raft/driver.js'
 const POLL_MS = 10
 /** Maximum time in ms to wait for the quorum leader's high watermark. */
 const CATCH_UP_MS = 10_000
+/** Maximum time in ms to wait for a committed record, which does not arrive if the quorum has failed since. */
+const UNFENCING_MS = 1000
 
 /** Resolves when the quorum has a leader and the metadata is loaded up to the high watermark. */
 export function metadataLoaded(loader: MetadataLoader, raft: RaftClient): Promise<void> {
@@ -95,6 +97,30 @@ export function whenDirectoriesAreRegistered(
     },
   }
   loader.install(publisher)
+}
+
+/** Waits for a limited time until this node's metadata shows its broker as unfenced. */
+export function unfencingLoaded(
+  loader: MetadataLoader,
+  nodeId: number,
+  clock: Clock,
+): Promise<void> {
+  const isUnfenced = ({ brokers }: MetadataImage): boolean => brokers.get(nodeId)?.fenced === false
+  if (isUnfenced(loader.image)) return Promise.resolve()
+  return new Promise((resolve) => {
+    const finish = (): void => {
+      timer.cancel()
+      loader.remove(waiter)
+      resolve()
+    }
+    const timer = clock.after(UNFENCING_MS, finish)
+    const waiter: MetadataPublisher = {
+      onMetadataUpdate: (_, image) => {
+        if (isUnfenced(image)) finish()
+      },
+    }
+    loader.install(waiter)
+  })
 }
 
 /** Resolves when the record at `offset` has been loaded. */
