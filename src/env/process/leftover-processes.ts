@@ -72,7 +72,11 @@ export class LeftoverProcesses {
 
   #scheduleSample(): void {
     this.#timer = this.clock.after(SAMPLE_MS, () => {
-      this.#sample()
+      try {
+        this.#sample()
+      } catch {
+        // This process may be out of file descriptors, which must not end its broker.
+      }
       this.#scheduleSample()
     })
   }
