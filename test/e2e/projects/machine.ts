@@ -138,7 +138,7 @@ export function otherRelease(): string {
   const folder = `${dirname(MAIN)}-other-release-${process.pid}`
   const main = join(folder, 'cli.cjs')
   if (existsSync(main)) return main
-  cpSync(dirname(MAIN), folder, { recursive: true })
+  cpSync(dirname(MAIN), folder, { recursive: true, dereference: true })
   process.once('exit', () => rmSync(folder, { recursive: true }))
   const bundles = readdirSync(join(folder, 'cli')).filter((name) => name.endsWith('.js'))
   let launcher = readFileSync(main, 'utf8')

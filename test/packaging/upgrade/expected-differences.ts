@@ -7,65 +7,22 @@ export interface ExpectedDifference {
   readonly upgradeNote: string | false
 }
 
-const PYTHON_KIT =
-  'test/packaging/release/python.test.ts > the Python kit installs from its wheel and runs without Node'
-
 /** Empty this list when you add a release. */
 export const EXPECTED_DIFFERENCES: readonly ExpectedDifference[] = [
   {
-    // The assertions about the help have the same title.
     failures: [
-      `test/e2e/cli/command.test.ts > --version and --help > should match pattern
---- expected
-+++ actual
-@@ -1,3 +1,3 @@
- Samsa {
--  "stdout": "0.7.0`,
+      'test/integration/cli/commands/times.test.ts > a table merges the partitions by time, and late records are counted > should be equivalent strictly',
     ],
-    reason: 'The version is newer.',
-    upgradeNote: false,
+    reason: 'A time range warns about the late records that it omits.',
+    upgradeNote: 'A read with two times warns on stderr',
   },
   {
     failures: [
-      'test/integration/cli/commands/familiar-commands.test.ts > ambiguous arguments are reported > should match',
+      'test/e2e/projects/histories.test.ts > a fresh start of another release > step 2 (fresh): another release is mentioned',
+      'test/e2e/projects/histories.test.ts > generated histories keep the promises > history 1 of seed 1 > step 6 (up): another release is mentioned',
     ],
-    reason: 'A suggested command quotes only the arguments that need it.',
-    upgradeNote: false,
-  },
-  {
-    failures: [
-      'test/integration/cli/commands/records.test.ts > --last and relative times select the newest records > expected to reject',
-    ],
-    reason: 'The usage error for February 30 says that the date does not exist.',
-    upgradeNote: false,
-  },
-  {
-    failures: ['test/e2e/cli/everyday.test.ts > bash completes commands and topics'],
-    reason: 'The completion function reads COMP_LINE, which bash sets and this test does not.',
-    upgradeNote: 'If you have saved a completion script',
-  },
-  {
-    failures: [
-      'test/e2e/cli/local-broker.test.ts > Ctrl-C commits and leaves the group > should be equal',
-    ],
-    reason: 'An interrupted command ends by the signal, so that a calling script also stops.',
-    upgradeNote: 'An interrupted command [ends by the signal]',
-  },
-  {
-    failures: [
-      `${PYTHON_KIT} > test_errors_spell_options_as_the_caller_does[<lambda>-partition, from_, max]`,
-    ],
-    reason: 'The error for an unknown option also lists the new time options.',
-    upgradeNote: false,
-  },
-  {
-    failures: [`${PYTHON_KIT} > test_types_match_the_control_api`],
-    reason: 'A journal entry has the new field `reasons`, which the old types lack.',
-    upgradeNote: false,
-  },
-  {
-    failures: [`${PYTHON_KIT} > its test runner exits with 0`],
-    reason: 'This follows from the two failures above.',
+    reason:
+      "The release's helper copies the link to the command instead of its files, so both of its builds have one version.",
     upgradeNote: false,
   },
 ]

@@ -15,6 +15,7 @@ export const RELEASES = [
   '7f9eb37b',
   'db2e462a',
   '40efbe9c',
+  'ab920cd2',
 ] as const
 export type Release = (typeof RELEASES)[number]
 
