@@ -37,6 +37,10 @@ export class PartitionCoordinatorLog implements CoordinatorLog {
     return this.partition.highWatermark
   }
 
+  get isReplicated(): boolean {
+    return !this.partition.isSoleReplica
+  }
+
   get maxBatchBytes(): number {
     return this.partition.settings.log.maxMessageBytes
   }

@@ -29,14 +29,14 @@ export class ClassicProtocol {
   ): Outcome<JoinResponse> {
     const group = this.#consumerGroup(request.groupId)
     return group === undefined
-      ? this.classic.join.run(context, request)
+      ? immediate(this.classic.join.run(context, request))
       : this.consumer.classicJoin.run(context, group, request, mayDescribe)
   }
 
   sync(request: SyncGroupRequest): Outcome<SyncResponse> {
     const group = this.#consumerGroup(request.groupId)
     return group === undefined
-      ? this.classic.sync.run(request)
+      ? immediate(this.classic.sync.run(request))
       : this.consumer.classicMembers.sync(group, request)
   }
 
@@ -59,4 +59,9 @@ export class ClassicProtocol {
     const group = this.groups.find(groupId)
     return group instanceof ConsumerGroup && !group.isEmpty ? group : undefined
   }
+}
+
+/** As in Kafka, a classic group itself holds the join and sync responses that depend on a record. */
+function immediate<Response>(outcome: Outcome<Response>): Outcome<Response> {
+  return { ...outcome, isImmediate: true }
 }

@@ -23,6 +23,7 @@ import type { GroupCoordinatorConfig } from './group-config.js'
 import { type GroupCoordinatorOptions, GroupPartitions } from './group-partitions.js'
 import { type DescribedGroup, describeError } from './group-queries.js'
 import type { GroupRequestContext } from './group-services.js'
+import { fetchOffsets } from './offsets/offset-fetch.js'
 import {
   type OffsetCommitResult,
   type OffsetDeleteResult,
@@ -190,7 +191,7 @@ export class GroupCoordinator {
    * @param group null topics means all; otherwise each topic has its name filled in. Response
    *   topics carry the name and the requested id.
    * @param requireStable whether pending transactional offsets cause UNSTABLE_OFFSET_COMMIT
-   *   (KIP-447)
+   *   (KIP-447). The response then includes the commits in flight, and waits for them.
    */
   offsetFetch(
     _context: GroupRequestContext,
@@ -198,15 +199,23 @@ export class GroupCoordinator {
     requireStable: boolean,
   ): Promise<OffsetFetchGroupResult> {
     const { groupId } = group
+    const onError = ({ code }: KafkaError): OffsetFetchGroupResult => ({
+      groupId,
+      topics: [],
+      // Consumers before Kafka 3.9 do not expect this error here, but retry NOT_COORDINATOR.
+      errorCode: code === ErrorCode.COORDINATOR_NOT_AVAILABLE ? ErrorCode.NOT_COORDINATOR : code,
+    })
+    if (!requireStable) {
+      return this.partitions.read(
+        groupId,
+        ({ committed }) => fetchOffsets(committed, group, false),
+        onError,
+      )
+    }
     return this.partitions.run(
       groupId,
-      ({ offsets }) => offsets.fetch(group, requireStable),
-      ({ code }) => ({
-        groupId,
-        topics: [],
-        // Consumers before Kafka 3.9 do not expect this error here, but retry NOT_COORDINATOR.
-        errorCode: code === ErrorCode.COORDINATOR_NOT_AVAILABLE ? ErrorCode.NOT_COORDINATOR : code,
-      }),
+      (machine) => ({ records: [], response: fetchOffsets(machine, group, true) }),
+      onError,
     )
   }
 
@@ -258,9 +267,9 @@ export class GroupCoordinator {
     return Promise.all(
       groupIds.map(async (groupId) => {
         if (groupId === '') return consumerDescribeError(groupId, ErrorCode.INVALID_GROUP_ID, null)
-        return this.partitions.run(
+        return this.partitions.read(
           groupId,
-          ({ consumer }) => ({ records: [], response: consumer.describe(groupId) }),
+          ({ queries }) => queries.describeConsumer(groupId),
           (error) => consumerDescribeError(groupId, error.code, messageOf(error)),
         )
       }),
@@ -274,9 +283,9 @@ export class GroupCoordinator {
   ): Promise<DescribedGroup[]> {
     return Promise.all(
       groupIds.map((groupId) =>
-        this.partitions.run(
+        this.partitions.read(
           groupId,
-          ({ queries }) => ({ records: [], response: queries.describe(groupId, apiVersion) }),
+          ({ queries }) => queries.describe(groupId, apiVersion),
           ({ code }) => describeError(groupId, code),
         ),
       ),

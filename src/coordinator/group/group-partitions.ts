@@ -38,6 +38,9 @@ interface MemberRequest {
   readonly instanceId?: string | null
 }
 
+/** The parts of a state machine that contain no uncommitted change. */
+type CommittedState = Pick<GroupStateMachine, 'committed' | 'queries'>
+
 export interface GroupCoordinatorOptions {
   readonly clocks: Clocks
   readonly random: Random
@@ -169,6 +172,17 @@ export class GroupPartitions {
       .catch((error: unknown) => onError(this.responseError(error)))
   }
 
+  /** Queries the committed state of a group's partition. `onError` converts a failure to a response. */
+  read<R>(
+    groupId: string,
+    query: (state: CommittedState) => R | Promise<R>,
+    onError: (error: KafkaError) => R,
+  ): Promise<R> {
+    return this.#runtime
+      .read(this.partitionFor(groupId), query)
+      .catch((error: unknown) => onError(this.responseError(error)))
+  }
+
   /** Like {@link run}, and records the member's connection. */
   runForMember<R>(
     { peer }: GroupRequestContext,
@@ -242,8 +256,8 @@ export class GroupPartitions {
     return this.#runtime.active()
   }
 
-  /** Reads every partition's state, in Kafka's order. Rejects with a KafkaError. */
-  readAll<R>(query: (machine: GroupStateMachine) => R): Promise<R[]> {
+  /** Reads every partition's committed state, in Kafka's order. Rejects with a KafkaError. */
+  readAll<R>(query: (state: CommittedState) => R): Promise<R[]> {
     return this.#runtime.readAll(query, partitionsInOrder)
   }
 

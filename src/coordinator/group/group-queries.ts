@@ -1,12 +1,17 @@
 import type { Input } from '../../protocol/codec/index.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import { ErrorCode } from '../../protocol/errors.js'
 import type { DescribeGroupsResponse } from '../../protocol/schema/describe-groups.js'
 import type { ListGroupsResponse } from '../../protocol/schema/list-groups.js'
 import { ClassicGroup, CONSUMER_PROTOCOL_TYPE } from './classic/classic-group.js'
 import type { ClassicMember } from './classic/classic-member.js'
 import { ConsumerGroup } from './consumer/consumer-group.js'
+import { type DescribedConsumerGroup, describedConsumerGroup } from './consumer/description.js'
+import type { GroupServices } from './group-services.js'
 import type { AnyGroup, GroupStore } from './group-store.js'
+import { type DescribedShareGroup, describedShareGroup } from './share/description.js'
 import { ShareGroup } from './share/share-group.js'
+import type { StateTopics } from './share/state-partitions.js'
+import { type DescribedStreamsGroup, describedStreamsGroup } from './streams/description.js'
 
 export type DescribedGroup = Input<typeof DescribeGroupsResponse>['groups'][number]
 export type ListedGroup = Input<typeof ListGroupsResponse>['groups'][number]
@@ -30,9 +35,13 @@ export interface GroupFilter {
   readonly types: ReadonlySet<string>
 }
 
-/** Read-only queries for admin clients. */
+/** Lists and describes the groups of one partition. */
 export class GroupQueries {
-  constructor(private readonly groups: GroupStore) {}
+  /** @param groups the committed groups */
+  constructor(
+    private readonly groups: GroupStore,
+    private readonly services: GroupServices,
+  ) {}
 
   describe(groupId: string, apiVersion: number): DescribedGroup {
     const group = this.groups.get(groupId)
@@ -58,11 +67,28 @@ export class GroupQueries {
       )
   }
 
-  /** @throws KafkaError GROUP_ID_NOT_FOUND, NON_EMPTY_GROUP */
-  requireDeletable(groupId: string): AnyGroup {
-    const group = this.groups.share.get(groupId) ?? this.groups.require(groupId)
-    if (group.state !== 'Empty') throw new KafkaError(ErrorCode.NON_EMPTY_GROUP)
-    return group
+  /** @throws KafkaError GROUP_ID_NOT_FOUND */
+  describeConsumer(groupId: string): DescribedConsumerGroup {
+    const { config, metadata } = this.services
+    const group = this.groups.requireConsumer(groupId)
+    return describedConsumerGroup(group, config.consumerGroupAssignors[0]!, metadata)
+  }
+
+  /** @throws KafkaError GROUP_ID_NOT_FOUND */
+  describeShare(groupId: string): DescribedShareGroup {
+    return describedShareGroup(this.groups.requireShare(groupId), this.services.metadata)
+  }
+
+  /** @throws KafkaError GROUP_ID_NOT_FOUND */
+  describeStreams(groupId: string): DescribedStreamsGroup {
+    const group = this.groups.requireStreams(groupId)
+    const latest = this.services.groups.streams.get(groupId)
+    return describedStreamsGroup(group, latest?.topology === group.topology ? latest : undefined)
+  }
+
+  /** Returns the partitions for which a share group has state. */
+  initializedPartitions(groupId: string): StateTopics {
+    return this.groups.share.get(groupId)?.statePartitions.initialized ?? new Map()
   }
 
   #unknown(groupId: string, apiVersion: number): DescribedGroup {

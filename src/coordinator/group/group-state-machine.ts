@@ -1,5 +1,5 @@
 import { ZERO_UUID } from '../../protocol/codec/index.js'
-import type { KafkaError } from '../../protocol/errors.js'
+import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import {
   GroupMetadataKey,
   type GroupMetadataValue,
@@ -18,6 +18,7 @@ import {
 } from '../runtime/state-machine.js'
 import { ClassicGroups } from './classic/classic-groups.js'
 import { ClassicProtocol } from './classic-protocol.js'
+import { CommittedGroups } from './committed-groups.js'
 import { ConsumerGroups } from './consumer/consumer-groups.js'
 import { consumerGroupReplay } from './consumer/replay.js'
 import { forceRebalance } from './forced-rebalance.js'
@@ -29,7 +30,7 @@ import type { GroupStore, GroupWithOffsets } from './group-store.js'
 import type { MemberConnections } from './member-connections.js'
 import { expirationTombstones } from './offsets/expiration.js'
 import { GroupOffsets } from './offsets/group-offsets.js'
-import { OffsetState } from './offsets/offset-state.js'
+import { committedOffset, OffsetState } from './offsets/offset-state.js'
 import { shareGroupReplay } from './share/replay.js'
 import { ShareGroups } from './share/share-groups.js'
 import { includesAnyTopic } from './share/state-partitions.js'
@@ -49,6 +50,7 @@ export class GroupStateMachine implements StateMachine {
   readonly streams: StreamsGroups
   readonly classicProtocol: ClassicProtocol
   readonly offsets: GroupOffsets
+  readonly committed: CommittedGroups
   readonly queries: GroupQueries
   readonly groups: GroupStore
   readonly connections: MemberConnections
@@ -76,8 +78,11 @@ export class GroupStateMachine implements StateMachine {
     this.#streamsReplay = streamsGroupReplay(services.groups, (groupId, memberId) =>
       this.streams.timeouts.cancelAll(groupId, memberId),
     )
-    this.offsets = new GroupOffsets(services, this.offsetState, this.classic)
-    this.queries = new GroupQueries(services.groups)
+    this.offsets = new GroupOffsets(services, this.offsetState, this.classic, (groupId) =>
+      this.#ensureGroup(groupId),
+    )
+    this.committed = new CommittedGroups(services)
+    this.queries = new GroupQueries(this.committed.groups, services)
   }
 
   replay(record: CoordinatorRecord, origin: RecordOrigin): void {
@@ -93,10 +98,14 @@ export class GroupStateMachine implements StateMachine {
           origin,
         )
         return
-      case GroupMetadataKey.key:
-        this.#replayGroup((key as GroupMetadataKey).group, value as GroupMetadataValue | null)
+      case GroupMetadataKey.key: {
+        const { group: groupId } = key as GroupMetadataKey
+        this.#replayGroup(groupId, value as GroupMetadataValue | null)
+        this.committed.updateClassicGroup(groupId)
         return
+      }
       default:
+        this.committed.replayModernGroup(record)
         if (this.#consumerReplay.replay(record) || this.#shareReplay.replay(record)) return
         this.#streamsReplay.replay(record)
     }
@@ -104,6 +113,7 @@ export class GroupStateMachine implements StateMachine {
 
   replayEndTransaction(producerId: number, committed: boolean): void {
     this.offsetState.replayEndTransaction(producerId, committed)
+    this.committed.replayEndTransaction(producerId, committed)
   }
 
   onLoaded(): void {
@@ -131,7 +141,8 @@ export class GroupStateMachine implements StateMachine {
 
   /** @throws KafkaError GROUP_ID_NOT_FOUND, NON_EMPTY_GROUP */
   deleteGroup(groupId: string): Outcome<void> {
-    const group = this.queries.requireDeletable(groupId)
+    const group = this.groups.share.get(groupId) ?? this.groups.require(groupId)
+    if (group.state !== 'Empty') throw new KafkaError(ErrorCode.NON_EMPTY_GROUP)
     const records = [...this.offsets.tombstonesOf(groupId), ...tombstonesOf(group)]
     return { records, response: undefined }
   }
@@ -168,11 +179,17 @@ export class GroupStateMachine implements StateMachine {
   }
 
   #replayOffset(key: OffsetCommitKey, value: OffsetCommitValue | null, origin: RecordOrigin): void {
-    // Create a simple group for offsets that were committed without membership.
-    if (value !== null && !this.groups.has(key.group)) {
-      this.groups.create(key.group, this.services.clocks.logical.now())
-    }
-    this.offsetState.replay(key, value, origin)
+    if (value !== null) this.#ensureGroup(key.group)
+    const offset = value === null ? null : committedOffset(value, origin.offset)
+    this.offsetState.replay(key, offset, origin.producerId)
+    this.committed.replayOffset(key, offset, origin.producerId)
+  }
+
+  /** Creates a simple group for offsets that are committed without membership. It has no record. */
+  #ensureGroup(groupId: string): void {
+    if (this.groups.has(groupId)) return
+    this.groups.create(groupId, this.services.clocks.logical.now())
+    this.committed.updateClassicGroup(groupId)
   }
 
   #replayGroup(groupId: string, value: GroupMetadataValue | null): void {

@@ -16,6 +16,8 @@ export interface CoordinatorLog {
   readonly logEndOffset: number
   /** All records before this offset are committed. */
   readonly highWatermark: number
+  /** Whether the partition has other replicas, for which a commit may have to wait. */
+  readonly isReplicated: boolean
   /** The topic's `max.message.bytes`. */
   readonly maxBatchBytes: number
 

@@ -73,6 +73,13 @@ export class CoordinatorRuntime<S extends StateMachine> {
     return coordinator.run(() => operation(coordinator.machine))
   }
 
+  /** See {@link PartitionCoordinator.read}. */
+  read<R>(partition: number, query: (machine: S) => R | Promise<R>): Promise<R> {
+    const coordinator = this.#led.get(partition)?.coordinator
+    if (coordinator === undefined) return Promise.reject(new KafkaError(ErrorCode.NOT_COORDINATOR))
+    return coordinator.read(() => query(coordinator.machine))
+  }
+
   /**
    * Runs an operation whose records belong to a transaction (KIP-98), after the transaction
    * coordinator has verified the partition (KIP-890).
@@ -102,7 +109,7 @@ export class CoordinatorRuntime<S extends StateMachine> {
   }
 
   /**
-   * Reads the state of every partition, skipping those that are no longer led.
+   * Reads the committed state of every partition, skipping those that are no longer led.
    *
    * @param inOrder sorts the partition numbers into the order of the results
    */
@@ -110,17 +117,14 @@ export class CoordinatorRuntime<S extends StateMachine> {
     query: (machine: S) => R,
     inOrder = (partitions: readonly number[]) => partitions,
   ): Promise<R[]> {
-    const led = inOrder([...this.#led.keys()]).map((partition) => this.#ledPartition(partition))
-    const reads = led.map(({ coordinator }) =>
-      coordinator
-        .read(() => query(coordinator.machine))
-        .then(
-          (result) => [result],
-          (error: unknown) => {
-            if (error instanceof KafkaError && error.code === ErrorCode.NOT_COORDINATOR) return []
-            throw error
-          },
-        ),
+    const reads = inOrder([...this.#led.keys()]).map((partition) =>
+      this.read(partition, query).then(
+        (result) => [result],
+        (error: unknown) => {
+          if (error instanceof KafkaError && error.code === ErrorCode.NOT_COORDINATOR) return []
+          throw error
+        },
+      ),
     )
     return (await Promise.all(reads)).flat(1) as R[]
   }

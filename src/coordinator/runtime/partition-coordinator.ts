@@ -52,6 +52,9 @@ const FIRST_SEQUENCE = 0
  */
 export const MAX_WAITING_FOR_COMMIT = 20_000
 
+/** Maximum number of uncommitted records per partition. Further writes fail in the same way. */
+export const MAX_UNCOMMITTED_RECORDS = 200_000
+
 type State = 'loading' | 'active' | 'failed' | 'closed'
 
 /** The outcome of an operation, with the callbacks that deliver its response. */
@@ -59,6 +62,12 @@ interface PendingResponse<R> {
   readonly outcome: Outcome<R>
   readonly resolve: (response: R | Promise<R>) => void
   readonly reject: (error: KafkaError) => void
+}
+
+/** An update of the state that reads see, which applies when `offset` is committed. */
+interface UncommittedUpdate {
+  readonly offset: number
+  readonly update: () => void
 }
 
 /** A batch to append, and its effect on the state. */
@@ -80,8 +89,12 @@ export class PartitionCoordinator<S extends StateMachine> {
   #state: State = 'loading'
   /** All records before this offset have been replayed. */
   #appliedOffset: number
+  /** The log end offset when loading completed. */
+  #loadedOffset = 0
   readonly #timers: PartitionTimers
   readonly #commits: CommitQueue
+  readonly #reads: CommitQueue
+  readonly #uncommitted = new Queue<UncommittedUpdate>()
   /** Operations triggered by the running operation, which run after it. */
   readonly #next = new Queue<() => void>()
   #isRunning = false
@@ -91,10 +104,9 @@ export class PartitionCoordinator<S extends StateMachine> {
   constructor(private readonly options: PartitionCoordinatorOptions<S>) {
     const { log, clocks, logger } = options
     this.#appliedOffset = log.logStartOffset
-    this.#commits = new CommitQueue(MAX_WAITING_FOR_COMMIT, {
-      clock: clocks.pacing,
-      ms: options.commitTimeoutMs,
-    })
+    const timeout = { clock: clocks.pacing, ms: options.commitTimeoutMs }
+    this.#commits = new CommitQueue(MAX_WAITING_FOR_COMMIT, timeout)
+    this.#reads = new CommitQueue(MAX_WAITING_FOR_COMMIT, timeout)
     const schedule: StateMachineContext['schedule'] = (key, name, operation) =>
       this.#schedule(key, name, operation)
     this.#timers = new PartitionTimers(schedule)
@@ -104,6 +116,7 @@ export class PartitionCoordinator<S extends StateMachine> {
       },
       timers: this.#timers,
       schedule,
+      whenCommitted: (update) => this.#whenCommitted(update),
     })
     this.#replay = new LogReplay({
       log,
@@ -113,7 +126,7 @@ export class PartitionCoordinator<S extends StateMachine> {
       limits: options.replayLimits,
       logger,
     })
-    this.#unwatch = log.watchHighWatermark((highWatermark) => this.#commits.advance(highWatermark))
+    this.#unwatch = log.watchHighWatermark((highWatermark) => this.#advance(highWatermark))
     this.loaded = this.#load()
   }
 
@@ -136,12 +149,16 @@ export class PartitionCoordinator<S extends StateMachine> {
     return this.#run(operation, producer, false)
   }
 
+  /**
+   * @param isInternal exempts the operation from the queue limits: the state bounds the number of
+   *   internal operations, and no client would retry them
+   */
   #run<R>(
     operation: Operation<R>,
     producer: TransactionalProducer | undefined,
     isInternal: boolean,
   ): Promise<R> {
-    const rejection = this.#rejection(isInternal)
+    const rejection = this.#rejection(!isInternal && this.#isFull)
     if (rejection !== undefined) return Promise.reject(rejection)
     return new Promise((resolve, reject) => {
       this.#next.push(() => this.#execute(operation, resolve, reject, producer))
@@ -155,13 +172,29 @@ export class PartitionCoordinator<S extends StateMachine> {
     this.#isRunning = false
   }
 
-  /** Runs a read-only query immediately, even during an operation. */
-  read<R>(query: () => R): Promise<R> {
-    const rejection = this.#rejection()
+  /**
+   * Runs a query of the committed state (Kafka's `scheduleReadOperation`).
+   *
+   * @returns rejects like {@link run}
+   */
+  read<R>(query: () => R | Promise<R>): Promise<R> {
+    const rejection = this.#rejection(this.#reads.isFull)
     if (rejection !== undefined) return Promise.reject(rejection)
+    const { log } = this.options
+    // A former leader may have acknowledged the loaded records, so a read must include them. Without
+    // replicas it includes all records, as in Kafka, where the append itself commits them.
+    const offset = log.isReplicated ? this.#loadedOffset : this.#appliedOffset
     return new Promise((resolve, reject) => {
-      const operation = (): Outcome<R> => ({ records: [], response: query() })
-      this.#execute(operation, resolve, reject)
+      const respond = (error: KafkaError | null): void => {
+        try {
+          if (error === null) resolve(query())
+          else reject(error)
+        } catch (failure) {
+          reject(this.#asKafkaError(failure))
+        }
+      }
+      if (log.highWatermark >= offset) respond(null)
+      else this.#reads.add(offset, respond)
     })
   }
 
@@ -171,7 +204,7 @@ export class PartitionCoordinator<S extends StateMachine> {
    * @returns resolves on commit; rejects like {@link run}
    */
   completeTransaction(end: TransactionEnd): Promise<void> {
-    const rejection = this.#rejection()
+    const rejection = this.#rejection(this.#isFull)
     if (rejection !== undefined) return Promise.reject(rejection)
     const { producerId, committed, transactionVersion } = end
     return new Promise((resolve, reject) => {
@@ -191,13 +224,12 @@ export class PartitionCoordinator<S extends StateMachine> {
     this.#unload('closed')
   }
 
-  /**
-   * @param isInternal exempts the operation from the queue limit: the state bounds the number of
-   *   internal operations, and no client would retry them
-   */
-  #rejection(isInternal = false): KafkaError | undefined {
+  get #isFull(): boolean {
+    return this.#commits.isFull || this.#uncommitted.size >= MAX_UNCOMMITTED_RECORDS
+  }
+
+  #rejection(isOverloaded: boolean): KafkaError | undefined {
     if (this.#state === 'active') {
-      const isOverloaded = this.#commits.isFull && !isInternal
       return isOverloaded ? new KafkaError(ErrorCode.COORDINATOR_NOT_AVAILABLE) : undefined
     }
     return new KafkaError(
@@ -212,6 +244,7 @@ export class PartitionCoordinator<S extends StateMachine> {
     return this.#replay
       .run((endOffset) => {
         this.#appliedOffset = endOffset
+        this.#loadedOffset = endOffset
         this.#state = 'active'
         this.machine.onLoaded()
         logger.debug({ log: log.name, endOffset }, 'coordinator loaded')
@@ -251,9 +284,11 @@ export class PartitionCoordinator<S extends StateMachine> {
     }
     const pending = { outcome, resolve, reject }
     if (outcome.records.length === 0) {
-      this.#respondAt(this.#appliedOffset, pending)
+      if (outcome.isImmediate) this.#respond(pending, null)
+      else this.#respondAt(this.#appliedOffset, pending)
       return
     }
+    if (outcome.isImmediate) resolve(outcome.response)
     const parts = outcome.isSplittable ? this.#split(outcome.records) : [outcome.records]
     for (const records of parts) {
       const part = { records, response: undefined }
@@ -296,13 +331,13 @@ export class PartitionCoordinator<S extends StateMachine> {
     }
     try {
       invariant(endOffset > this.#appliedOffset, 'a coordinator appends after its replayed state')
+      this.#appliedOffset = endOffset
       replay(endOffset)
     } catch (error) {
       this.#respond(pending, this.#asKafkaError(error))
       this.#unload('failed')
       return false
     }
-    this.#appliedOffset = endOffset
     if (!this.isActive) this.#respond(pending, new KafkaError(ErrorCode.NOT_COORDINATOR))
     else if (isLast) this.#respondAt(endOffset, pending)
     return this.isActive
@@ -341,6 +376,27 @@ export class PartitionCoordinator<S extends StateMachine> {
     for (const record of records) this.machine.replay(record, { offset: offset++, producerId })
   }
 
+  #whenCommitted(update: () => void): void {
+    // Reads wait for the loaded records, so these need no queue.
+    if (this.isLoading) update()
+    else this.#uncommitted.push({ offset: this.#appliedOffset, update })
+    this.#applyCommitted()
+  }
+
+  #applyCommitted(): void {
+    const { highWatermark } = this.options.log
+    const uncommitted = this.#uncommitted
+    while (uncommitted.size > 0 && uncommitted.first!.offset <= highWatermark) {
+      uncommitted.shift()!.update()
+    }
+  }
+
+  #advance(highWatermark: number): void {
+    this.#applyCommitted()
+    this.#reads.advance(highWatermark)
+    this.#commits.advance(highWatermark)
+  }
+
   /** Responds once all records before `offset` are committed. */
   #respondAt<R>(offset: number, pending: PendingResponse<R>): void {
     if (this.options.log.highWatermark >= offset) this.#respond(pending, null)
@@ -365,6 +421,7 @@ export class PartitionCoordinator<S extends StateMachine> {
     this.#unwatch()
     this.#timers.cancelAll()
     this.#commits.fail(error)
+    this.#reads.fail(error)
     this.machine.onUnloaded(error)
     this.#timers.cancelAll()
   }

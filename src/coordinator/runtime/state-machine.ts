@@ -14,6 +14,11 @@ export interface Outcome<Response> {
    */
   readonly response: Response | Promise<Response>
   /**
+   * Sends the response without waiting for the high watermark, because it depends on no uncommitted
+   * record. A failure of the records then reaches only {@link completed}.
+   */
+  readonly isImmediate?: boolean
+  /**
    * Called once, with null when the records are committed, or with the client's error if they fail.
    * Use it to advance or roll back soft state.
    */
@@ -69,6 +74,11 @@ export interface StateMachineContext {
    * @param key the group or transactional id, logged with `name` if the operation fails
    */
   schedule(key: string, name: string, operation: Operation<void>): void
+  /**
+   * Runs `update` once all replayed records are committed, before the responses that wait for them.
+   * Updates run in order. They maintain the copy of the state from which reads are answered.
+   */
+  whenCommitted(update: () => void): void
 }
 
 /** Identifies a timer within its partition. */

@@ -45,6 +45,7 @@ import { type TransactionCoordinatorConfig, transactionTimeoutMs } from './trans
 import {
   type DescribedTransaction,
   describeTransactionError,
+  type TransactionQueries,
   transactionFilter,
 } from './transaction-queries.js'
 import type { TransactionMarkerChannel } from './transaction-services.js'
@@ -263,8 +264,8 @@ export class TransactionCoordinator {
     const { transactionalId } = transaction
     try {
       if (transactionalId === '') throw new KafkaError(ErrorCode.INVALID_REQUEST)
-      const writable = await this.#run(transactionalId, (machine) =>
-        machine.writablePartitions(transactionalId, transaction),
+      const writable = await this.#read(transactionalId, (queries) =>
+        queries.writablePartitions(transactionalId, transaction),
       )
       return perPartitionResult(transaction, (topic, partition) =>
         writable.has(topic, partition) ? ErrorCode.NONE : ErrorCode.TRANSACTION_ABORTABLE,
@@ -347,13 +348,14 @@ export class TransactionCoordinator {
     if (transactionalId === '')
       return describeTransactionError(transactionalId, ErrorCode.INVALID_REQUEST)
     try {
-      return await this.#run(transactionalId, ({ queries }) => ({
-        records: [],
-        response: queries.describe(transactionalId),
-      }))
+      return await this.#read(transactionalId, (queries) => queries.describe(transactionalId))
     } catch (error) {
       return describeTransactionError(transactionalId, this.#responseError(error).code)
     }
+  }
+
+  #read<R>(transactionalId: string, query: (queries: TransactionQueries) => R): Promise<R> {
+    return this.#runtime.read(this.partitionFor(transactionalId), ({ queries }) => query(queries))
   }
 
   #run<R>(

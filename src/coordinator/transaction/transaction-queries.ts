@@ -1,4 +1,5 @@
 import type { RE2JS } from 're2js'
+import type { Clock } from '../../env/time/clock.js'
 import type { Input } from '../../protocol/codec/index.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import { compileRe2 } from '../../protocol/java/re2.js'
@@ -7,9 +8,10 @@ import type {
   ListTransactionsRequest,
   ListTransactionsResponse,
 } from '../../protocol/schema/list-transactions.js'
+import { type Producer, requireWritable } from './decisions.js'
 import type { MarkerSender } from './marker-sender.js'
+import type { TopicPartitions } from './topic-partitions.js'
 import type { Transaction } from './transaction.js'
-import type { TransactionServices } from './transaction-services.js'
 import { transactionStateName, transactionStateOf } from './transaction-state.js'
 
 export type DescribedTransaction = Input<
@@ -55,17 +57,31 @@ function compile(pattern: string): RE2JS {
   }
 }
 
-/** Read-only queries for admin clients. */
+/** Queries of the committed transactions of one partition. */
 export class TransactionQueries {
   constructor(
-    private readonly services: TransactionServices,
+    private readonly transactions: ReadonlyMap<string, Transaction>,
     private readonly markers: MarkerSender,
+    private readonly clock: Clock,
   ) {}
 
+  /**
+   * Returns the partitions to which the producer may write. As in Kafka, an uncommitted end of the
+   * transaction does not matter, because the append checks that no marker has arrived since.
+   *
+   * @throws KafkaError INVALID_PRODUCER_ID_MAPPING, PRODUCER_FENCED, CONCURRENT_TRANSACTIONS
+   */
+  writablePartitions(transactionalId: string, producer: Producer): TopicPartitions {
+    const transaction = this.transactions.get(transactionalId)
+    if (transaction === undefined) throw new KafkaError(ErrorCode.INVALID_PRODUCER_ID_MAPPING)
+    requireWritable(transaction, producer)
+    return transaction.partitions
+  }
+
   list(filter: TransactionFilter): ListedTransaction[] {
-    const nowMs = this.services.clocks.logical.now()
+    const nowMs = this.clock.now()
     const listed: ListedTransaction[] = []
-    for (const transaction of this.services.transactions.all()) {
+    for (const transaction of this.transactions.values()) {
       if (!filter.matches(transaction, nowMs)) continue
       const { transactionalId, producerId, state } = transaction
       listed.push({ transactionalId, producerId, transactionState: transactionStateName(state) })
@@ -74,7 +90,7 @@ export class TransactionQueries {
   }
 
   describe(transactionalId: string): DescribedTransaction {
-    const transaction = this.services.transactions.get(transactionalId)
+    const transaction = this.transactions.get(transactionalId)
     if (transaction === undefined) {
       return describeTransactionError(transactionalId, ErrorCode.TRANSACTIONAL_ID_NOT_FOUND)
     }

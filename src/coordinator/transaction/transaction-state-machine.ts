@@ -12,7 +12,6 @@ import {
   NEEDS_PRODUCER_ID,
   type Producer,
   producerAfter,
-  requireWritable,
   successorOf,
 } from './decisions.js'
 import { MarkerSender } from './marker-sender.js'
@@ -35,6 +34,7 @@ export type MaybeNeedsProducerId<R> = Outcome<R | typeof NEEDS_PRODUCER_ID>
 const RETRY_WITH_PRODUCER_ID: Outcome<typeof NEEDS_PRODUCER_ID> = {
   records: [],
   response: NEEDS_PRODUCER_ID,
+  isImmediate: true,
 }
 
 /**
@@ -44,19 +44,28 @@ const RETRY_WITH_PRODUCER_ID: Outcome<typeof NEEDS_PRODUCER_ID> = {
 export class TransactionStateMachine implements StateMachine {
   readonly queries: TransactionQueries
   readonly #transactions: TransactionStore
+  /** The transactions at the high watermark, from which reads are answered. */
+  readonly #committed = new Map<string, Transaction>()
   /** Soft state. */
   readonly #markers: MarkerSender
 
   constructor(private readonly services: TransactionServices) {
     this.#transactions = services.transactions
     this.#markers = new MarkerSender(services)
-    this.queries = new TransactionQueries(services, this.#markers)
+    this.queries = new TransactionQueries(this.#committed, this.#markers, services.clocks.logical)
   }
 
   replay(record: CoordinatorRecord): void {
+    const { context } = this.services
+    const { transactionalId } = record.key as TransactionLogKey
     if (record.value === null) {
-      this.#transactions.delete((record.key as TransactionLogKey).transactionalId)
-    } else this.#transactions.set(transactionOf(record))
+      this.#transactions.delete(transactionalId)
+      context.whenCommitted(() => this.#committed.delete(transactionalId))
+      return
+    }
+    const transaction = transactionOf(record)
+    this.#transactions.set(transaction)
+    context.whenCommitted(() => this.#committed.set(transactionalId, transaction))
   }
 
   onLoaded(): void {
@@ -100,20 +109,8 @@ export class TransactionStateMachine implements StateMachine {
     const current = this.#transactions.require(transactionalId)
     const nowMs = this.#now()
     const next = decideAddPartitions(current, producer, added, clientTransactionVersion, nowMs)
-    return next === undefined
-      ? EMPTY_OUTCOME
-      : { records: [this.#record(next)], response: undefined }
-  }
-
-  /**
-   * Returns the partitions to which the producer may currently write.
-   *
-   * @throws KafkaError INVALID_PRODUCER_ID_MAPPING, PRODUCER_FENCED, CONCURRENT_TRANSACTIONS
-   */
-  writablePartitions(transactionalId: string, producer: Producer): Outcome<TopicPartitions> {
-    const current = this.#transactions.require(transactionalId)
-    requireWritable(current, producer)
-    return { records: [], response: current.partitions }
+    if (next === undefined) return this.#unchanged(current, undefined)
+    return { records: [this.#record(next)], response: undefined }
   }
 
   /**
@@ -134,7 +131,7 @@ export class TransactionStateMachine implements StateMachine {
       ? decideEnd(current, producer, committed, clientTransactionVersion, inputs)
       : decideClassicEnd(current, producer, committed, inputs.nowMs)
     if (next === NEEDS_PRODUCER_ID) return RETRY_WITH_PRODUCER_ID
-    if (next === undefined) return { records: [], response: producerAfter(current) }
+    if (next === undefined) return this.#unchanged(current, producerAfter(current))
     return this.#prepare(next, producerAfter(next))
   }
 
@@ -177,6 +174,12 @@ export class TransactionStateMachine implements StateMachine {
   #hasExpired({ state, lastUpdateTimestampMs }: Transaction, nowMs: number): boolean {
     const { transactionalIdExpirationMs } = this.services.config
     return isIdle(state) && lastUpdateTimestampMs <= nowMs - transactionalIdExpirationMs
+  }
+
+  /** Returns an outcome without records. It waits only if the transaction itself is uncommitted. */
+  #unchanged<R>(current: Transaction, response: R): Outcome<R> {
+    const isImmediate = this.#committed.get(current.transactionalId) === current
+    return { records: [], response, isImmediate }
   }
 
   /** Aborts a transaction and fences its producer. */

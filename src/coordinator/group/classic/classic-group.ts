@@ -31,6 +31,8 @@ export class ClassicGroup {
   newMemberAdded = false
   /** Whether the leader's assignment is being written to the log. */
   isAssigning = false
+  /** Whether the group was removed because its first record was not committed in time. */
+  isDiscarded = false
   /** Time of the last state change in ms since the Unix epoch. Undefined in old records. */
   stateTimestampMs: number | undefined
   /** Members that were assigned an id and have not yet rejoined with it (KIP-394). */

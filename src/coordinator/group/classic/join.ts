@@ -198,6 +198,7 @@ export class JoinGroup {
     const { code } = asResponseError(error)
     for (const member of group.members()) member.failPending(code)
     this.rebalance.cancelTimers(group)
+    group.isDiscarded = true
     if (groups.get(group.groupId) === group) groups.classic.delete(group.groupId)
   }
 }

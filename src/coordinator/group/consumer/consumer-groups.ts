@@ -10,7 +10,6 @@ import { assignorsByName } from './assignors.js'
 import { ClassicJoin } from './classic-join.js'
 import { ClassicProtocolMembers } from './classic-members.js'
 import { ConsumerGroupKind } from './consumer-group-kind.js'
-import { type DescribedConsumerGroup, describedGroup } from './description.js'
 import { Downgrade } from './downgrade.js'
 import { Fencing, leave } from './fencing.js'
 import { ConsumerGroupHeartbeat, type ConsumerHeartbeatResponse } from './heartbeat.js'
@@ -83,13 +82,6 @@ export class ConsumerGroups {
         assignment: null,
       },
     }
-  }
-
-  /** @throws KafkaError GROUP_ID_NOT_FOUND */
-  describe(groupId: string): DescribedConsumerGroup {
-    const { groups, config, metadata } = this.services
-    const group = groups.requireConsumer(groupId)
-    return describedGroup(group, config.consumerGroupAssignors[0]!, metadata)
   }
 
   onMetadataUpdate(change: GroupMetadataChange): void {

@@ -15,7 +15,7 @@ type DescribedMember = DescribedConsumerGroup['members'][number]
 const MemberType = { CLASSIC: 0, CONSUMER: 1 } as const
 
 /** Builds a group's entry in the ConsumerGroupDescribe response. */
-export function describedGroup(
+export function describedConsumerGroup(
   group: ConsumerGroup,
   defaultAssignor: string,
   metadata: GroupMetadata,

@@ -1,4 +1,3 @@
-import { ZERO_UUID } from '../../../protocol/codec/index.js'
 import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
 import type { OffsetCommitRequest } from '../../../protocol/schema/offset-commit.js'
 import type { OffsetDeleteRequest } from '../../../protocol/schema/offset-delete.js'
@@ -7,37 +6,27 @@ import type { CoordinatorRecord } from '../../runtime/record.js'
 import type { Outcome } from '../../runtime/state-machine.js'
 import { ClassicGroup } from '../classic/classic-group.js'
 import type { ClassicGroups } from '../classic/classic-groups.js'
-import { ConsumerGroup } from '../consumer/consumer-group.js'
-import { consumerCommitRules } from '../consumer/consumer-group-member.js'
 import { NO_EXPIRATION, offsetCommitRecord, offsetTombstone } from '../group-records.js'
 import type { GroupRequestContext, GroupServices } from '../group-services.js'
-import { validateOffsetFetch } from '../modern/offset-validation.js'
-import { StreamsGroup, streamsCommitRules } from '../streams/streams-group.js'
 import { CommitValidator } from './commit-validator.js'
-import type { CommittedOffset, OffsetState } from './offset-state.js'
-import {
-  type FetchedPartition,
-  type OffsetCommitResult,
-  type OffsetDeleteResult,
-  type OffsetFetchGroup,
-  type OffsetFetchGroupResult,
-  partitionWithoutOffset,
-  type TxnOffsetCommitResult,
-} from './responses.js'
+import { matchesTopicId, type OffsetState } from './offset-state.js'
+import type { OffsetCommitResult, OffsetDeleteResult, TxnOffsetCommitResult } from './responses.js'
 
 /** The `retentionTimeMs` that selects the broker's retention. */
 const DEFAULT_RETENTION = -1
 /** The `commitTimestamp` that selects the broker's time. Only version 1 has this field. */
 const DEFAULT_TIMESTAMP = -1
 
-/** Commits, fetches and deletes offsets (Kafka's `OffsetMetadataManager`). */
+/** Commits and deletes offsets (Kafka's `OffsetMetadataManager`). */
 export class GroupOffsets {
   readonly #validator: CommitValidator
 
+  /** @param ensureGroup creates the group: as in Kafka, a commit does so even if every offset is rejected */
   constructor(
     private readonly services: GroupServices,
     private readonly state: OffsetState,
     classic: ClassicGroups,
+    private readonly ensureGroup: (groupId: string) => void,
   ) {
     this.#validator = new CommitValidator(services, classic)
   }
@@ -80,7 +69,7 @@ export class GroupOffsets {
         },
       ),
     }))
-    if (records.length === 0) this.#ensureGroup(request.groupId)
+    if (records.length === 0) this.ensureGroup(request.groupId)
     return { records, response: { topics } }
   }
 
@@ -117,39 +106,8 @@ export class GroupOffsets {
         return { partitionIndex, errorCode: ErrorCode.NONE }
       }),
     }))
-    if (records.length === 0) this.#ensureGroup(request.groupId)
+    if (records.length === 0) this.ensureGroup(request.groupId)
     return { records, response: { topics } }
-  }
-
-  /** @throws KafkaError if the member id or epoch is invalid */
-  fetch(request: OffsetFetchGroup, requireStable: boolean): Outcome<OffsetFetchGroupResult> {
-    const { groupId, memberId, memberEpoch } = request
-    const group = this.services.groups.findWithOffsets(groupId)
-    if (group instanceof ConsumerGroup) {
-      validateOffsetFetch(group, memberId, memberEpoch, consumerCommitRules)
-    } else if (group instanceof StreamsGroup) {
-      validateOffsetFetch(group, memberId, memberEpoch, streamsCommitRules(group))
-    }
-    const fetched = (topic: string, partition: number, topicId = ZERO_UUID): FetchedPartition => {
-      if (requireStable && this.state.isPending(groupId, topic, partition)) {
-        return partitionWithoutOffset(partition, ErrorCode.UNSTABLE_OFFSET_COMMIT)
-      }
-      const committed = this.state.committed.get(groupId, topic, partition)
-      const exists = committed !== undefined && matchesTopicId(committed, topicId)
-      return fetchedPartition(partition, exists ? committed : undefined)
-    }
-    const topics =
-      request.topics === null
-        ? [...this.state.committed.topicsOf(groupId)].map(([name, partitions]) => ({
-            name,
-            partitions: [...partitions.keys()].map((partition) => fetched(name, partition)),
-          }))
-        : request.topics.map(({ name, topicId, partitionIndexes }) => ({
-            name,
-            topicId,
-            partitions: partitionIndexes.map((partition) => fetched(name, partition, topicId)),
-          }))
-    return { records: [], response: { groupId, topics, errorCode: ErrorCode.NONE } }
   }
 
   /** @throws KafkaError GROUP_ID_NOT_FOUND, NON_EMPTY_GROUP */
@@ -200,35 +158,10 @@ export class GroupOffsets {
       .map(([topic, partition]) => offsetTombstone(groupId, topic, partition))
   }
 
-  /** As in Kafka, a commit creates its group even if every offset is rejected. No record stores that group. */
-  #ensureGroup(groupId: string): void {
-    const { groups, clocks } = this.services
-    if (!groups.has(groupId)) groups.create(groupId, clocks.logical.now())
-  }
-
   #isKnown(groupId: string, topic: string, partition: number): boolean {
     return (
       this.state.committed.get(groupId, topic, partition) !== undefined ||
       this.state.isPending(groupId, topic, partition)
     )
-  }
-}
-
-/** Compares topic ids, since the topic may have been recreated after the commit. */
-function matchesTopicId({ topicId: committed }: CommittedOffset, topicId: string): boolean {
-  return committed === topicId || committed === ZERO_UUID || topicId === ZERO_UUID
-}
-
-function fetchedPartition(
-  partitionIndex: number,
-  committed: CommittedOffset | undefined,
-): FetchedPartition {
-  if (committed === undefined) return partitionWithoutOffset(partitionIndex, ErrorCode.NONE)
-  return {
-    partitionIndex,
-    committedOffset: committed.offset,
-    committedLeaderEpoch: committed.leaderEpoch,
-    metadata: committed.metadata,
-    errorCode: ErrorCode.NONE,
   }
 }

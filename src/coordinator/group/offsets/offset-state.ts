@@ -1,6 +1,6 @@
+import { ZERO_UUID } from '../../../protocol/codec/index.js'
 import { NO_PRODUCER_ID } from '../../../protocol/records/index.js'
 import type { OffsetCommitKey, OffsetCommitValue } from '../../../protocol/schema/group-records.js'
-import type { RecordOrigin } from '../../runtime/state-machine.js'
 
 /** An offset that a group has committed for a partition (Kafka's `OffsetAndMetadata`). */
 export interface CommittedOffset {
@@ -114,17 +114,18 @@ export class OffsetState {
     return ids
   }
 
+  /** @param producerId the producer of the record's transaction, or -1 */
   replay(
     { group, topic, partition }: OffsetCommitKey,
-    value: OffsetCommitValue | null,
-    { offset, producerId }: RecordOrigin,
+    offset: CommittedOffset | null,
+    producerId: number,
   ): void {
-    if (value === null) {
+    if (offset === null) {
       this.committed.remove(group, topic, partition)
       for (const table of this.#pending.values()) table.remove(group, topic, partition)
       return
     }
-    this.#tableFor(producerId).put(group, topic, partition, committedOffset(value, offset))
+    this.#tableFor(producerId).put(group, topic, partition, offset)
   }
 
   replayEndTransaction(producerId: number, committed: boolean): void {
@@ -150,7 +151,7 @@ export class OffsetState {
   }
 }
 
-function committedOffset(value: OffsetCommitValue, recordOffset: number): CommittedOffset {
+export function committedOffset(value: OffsetCommitValue, recordOffset: number): CommittedOffset {
   return {
     offset: value.offset,
     leaderEpoch: value.leaderEpoch,
@@ -160,4 +161,9 @@ function committedOffset(value: OffsetCommitValue, recordOffset: number): Commit
     topicId: value.topicId,
     recordOffset,
   }
+}
+
+/** Compares topic ids, since the topic may have been recreated after the commit. */
+export function matchesTopicId({ topicId: committed }: CommittedOffset, topicId: string): boolean {
+  return committed === topicId || committed === ZERO_UUID || topicId === ZERO_UUID
 }

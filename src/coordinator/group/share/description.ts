@@ -4,13 +4,13 @@ import type { ShareGroupDescribeResponse } from '../../../protocol/schema/share-
 import type { GroupMetadata } from '../group-metadata.js'
 import { describedAssignment } from '../modern/described-assignment.js'
 import type { ShareGroup } from './share-group.js'
+import { simpleAssignor } from './simple-assignor.js'
 
 export type DescribedShareGroup = Input<typeof ShareGroupDescribeResponse>['groups'][number]
 
 /** Builds a group's entry in the ShareGroupDescribe response. */
-export function describedGroup(
+export function describedShareGroup(
   group: ShareGroup,
-  assignorName: string,
   metadata: GroupMetadata,
 ): DescribedShareGroup {
   return {
@@ -20,7 +20,7 @@ export function describedGroup(
     groupState: group.state,
     groupEpoch: group.groupEpoch,
     assignmentEpoch: group.assignmentEpoch,
-    assignorName,
+    assignorName: simpleAssignor.name,
     members: group.membersInOrder().map((member) => ({
       memberId: member.memberId,
       rackId: member.rackId,

@@ -46,11 +46,6 @@ export class ShareGroupOffsets {
     private readonly initialization: StateInitialization,
   ) {}
 
-  /** Returns the partitions for which the group has state. */
-  initialized(groupId: string): StateTopics {
-    return this.services.groups.share.get(groupId)?.statePartitions.initialized ?? new Map()
-  }
-
   /**
    * Resets the start offsets. The group need not exist.
    *

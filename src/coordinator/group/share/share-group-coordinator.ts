@@ -48,9 +48,9 @@ export class ShareGroupCoordinator {
     return Promise.all(
       groupIds.map(async (groupId) => {
         if (groupId === '') return shareDescribeError(groupId, ErrorCode.INVALID_GROUP_ID, null)
-        return this.partitions.run(
+        return this.partitions.read(
           groupId,
-          ({ share }) => ({ records: [], response: share.describe(groupId) }),
+          ({ queries }) => queries.describeShare(groupId),
           (error) => shareDescribeError(groupId, error.code, messageOf(error)),
         )
       }),
@@ -60,12 +60,9 @@ export class ShareGroupCoordinator {
   /** @param group null topics means all topics with state; unknown topics get offset -1 */
   async describeOffsets({ groupId, topics }: OffsetsToDescribe): Promise<DescribedOffsets> {
     if (topics !== null) return this.descriptions.ofTopics(groupId, topics)
-    return this.partitions.run<DescribedOffsets>(
+    return this.partitions.read<DescribedOffsets>(
       groupId,
-      ({ share }) => ({
-        records: [],
-        response: this.descriptions.of(groupId, share.offsets.initialized(groupId)),
-      }),
+      ({ queries }) => this.descriptions.of(groupId, queries.initializedPartitions(groupId)),
       ({ code }) => ({ groupId, topics: [], errorCode: code, errorMessage: errorText(code) }),
     )
   }

@@ -8,7 +8,6 @@ import { MemberTimers } from '../modern/member-timeouts.js'
 import { LEAVING_MEMBER_EPOCH } from '../modern/modern-member.js'
 import { topicsWithout } from '../modern/subscriptions.js'
 import { type GroupKind, TargetAssignments } from '../modern/target-assignment.js'
-import { type DescribedShareGroup, describedGroup } from './description.js'
 import { ShareGroupHeartbeat, type ShareHeartbeatResponse } from './heartbeat.js'
 import { ShareGroupOffsets } from './offsets.js'
 import {
@@ -68,12 +67,6 @@ export class ShareGroups {
         assignment: null,
       },
     }
-  }
-
-  /** @throws KafkaError GROUP_ID_NOT_FOUND */
-  describe(groupId: string): DescribedShareGroup {
-    const { groups, metadata } = this.services
-    return describedGroup(groups.requireShare(groupId), simpleAssignor.name, metadata)
   }
 
   /** Starts the sessions of a newly loaded group's members. */

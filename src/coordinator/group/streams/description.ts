@@ -10,9 +10,14 @@ import { describeTopology } from './topology.js'
 export type DescribedStreamsGroup = Input<typeof StreamsGroupDescribeResponse>['groups'][number]
 type DescribedMember = DescribedStreamsGroup['members'][number]
 
-/** Builds a group's entry in the StreamsGroupDescribe response. */
-export function describedGroup(group: StreamsGroup): DescribedStreamsGroup {
-  const { topology, configured } = group
+/**
+ * Builds a group's entry in the StreamsGroupDescribe response.
+ *
+ * @param latest the same group at the log end offset, which has the soft state
+ */
+export function describedStreamsGroup(group: StreamsGroup, latest = group): DescribedStreamsGroup {
+  const { topology } = group
+  const { configured } = latest
   return {
     errorCode: ErrorCode.NONE,
     errorMessage: null,
@@ -21,7 +26,7 @@ export function describedGroup(group: StreamsGroup): DescribedStreamsGroup {
     groupEpoch: group.groupEpoch,
     assignmentEpoch: group.assignmentEpoch,
     topology: topology === undefined ? null : describeTopology(topology, configured),
-    members: group.membersInOrder().map((member) => describedMember(group, member)),
+    members: group.membersInOrder().map((member) => describedMember(group, latest, member)),
     assignorName: stickyTaskAssignor.name,
   }
 }
@@ -43,7 +48,11 @@ export function streamsDescribeError(
   }
 }
 
-function describedMember(group: StreamsGroup, member: StreamsGroupMember): DescribedMember {
+function describedMember(
+  group: StreamsGroup,
+  latest: StreamsGroup,
+  member: StreamsGroupMember,
+): DescribedMember {
   const { memberId, assignedTasks, clientTags } = member
   return {
     memberId,
@@ -56,7 +65,7 @@ function describedMember(group: StreamsGroup, member: StreamsGroupMember): Descr
     processId: member.processId,
     userEndpoint: member.userEndpoint,
     clientTags: [...clientTags].map(([key, value]) => ({ key, value })),
-    ...group.offsetsOf(memberId),
+    ...latest.offsetsOf(memberId),
     assignment: taskFields(assignedTasks),
     targetAssignment: taskFields(group.targetOf(memberId)),
     isClassic: false,

@@ -41,9 +41,9 @@ export class StreamsGroupCoordinator {
         if (groupId === '') {
           return streamsDescribeError(groupId, ErrorCode.INVALID_GROUP_ID, null)
         }
-        return this.partitions.run(
+        return this.partitions.read(
           groupId,
-          ({ streams }) => ({ records: [], response: streams.describe(groupId) }),
+          ({ queries }) => queries.describeStreams(groupId),
           (error) => streamsDescribeError(groupId, error.code, messageOf(error)),
         )
       }),

@@ -5,7 +5,6 @@ import type { GroupRequestContext, GroupServices } from '../group-services.js'
 import { atEpoch } from '../modern/current-assignment.js'
 import { MemberTimeouts } from '../modern/member-timeouts.js'
 import { LEAVING_MEMBER_EPOCH, LEAVING_STATIC_MEMBER_EPOCH } from '../modern/modern-member.js'
-import { type DescribedStreamsGroup, describedGroup } from './description.js'
 import { StreamsGroupHeartbeat, type StreamsHeartbeat, streamsLeaveResponse } from './heartbeat.js'
 import { requestingMember } from './membership.js'
 import {
@@ -56,11 +55,6 @@ export class StreamsGroups {
         : fence(group, member),
       response: { response: streamsLeaveResponse(memberId, memberEpoch), missingTopics: [] },
     }
-  }
-
-  /** @throws KafkaError GROUP_ID_NOT_FOUND */
-  describe(groupId: string): DescribedStreamsGroup {
-    return describedGroup(this.services.groups.requireStreams(groupId))
   }
 
   onMetadataUpdate(changedTopics: ReadonlySet<string>): void {

@@ -1,6 +1,9 @@
 import t from 'tap'
 import { groupTombstone, offsetTombstone } from '../../../../src/coordinator/group/group-records.js'
-import { MAX_WAITING_FOR_COMMIT } from '../../../../src/coordinator/runtime/partition-coordinator.js'
+import {
+  MAX_UNCOMMITTED_RECORDS,
+  MAX_WAITING_FOR_COMMIT,
+} from '../../../../src/coordinator/runtime/partition-coordinator.js'
 import {
   type CoordinatorRecord,
   encodeCoordinatorRecords,
@@ -33,19 +36,96 @@ t.test('an operation is appended and applied, and responds after the commit', as
   t.strictSame([first.response, second.response], [1, 3], 'the second operation sees the first')
 })
 
-t.test('a read responds once the state that it saw is committed', async (t) => {
-  const { log, runtime, write } = start()
+t.test(
+  'an operation without records responds once the state that it saw is committed',
+  async (t) => {
+    const { log, runtime, write } = start()
+    log.holdsCommits = true
+    write('a')
+    const count = new TrackedRequest(runtime.run(0, (machine) => machine.count()))
+    await settle()
+    t.equal(count.isSettled, false)
+    log.commit()
+    await settle()
+    t.equal(count.response, 2)
+  },
+)
+
+t.test('an immediate outcome responds before its records are committed', async (t) => {
+  const { log, runtime } = start()
   log.holdsCommits = true
+  const completions: unknown[] = []
+  const completed = (error: unknown) => completions.push(error)
+  const immediate = { isImmediate: true, completed }
+  t.equal(await runtime.run(0, (machine) => ({ ...machine.write('a'), ...immediate })), 1)
+  t.strictSame(completions, [])
+  t.equal(await runtime.run(0, (machine) => ({ ...machine.count(), ...immediate })), 2)
+  log.commit()
+  t.strictSame(completions, [null, null])
+})
+
+t.test('a read sees the committed records, and does not wait for others', async (t) => {
+  const { log, runtime, write } = start()
+  const read = () => runtime.read(0, ({ committed }) => committed.join())
+  log.holdsCommits = true
+  write('a', 'b')
+  write('c')
+  t.equal(await read(), '')
+  log.commit(2)
+  t.equal(await read(), 'a,b')
+  t.strictSame(await runtime.readAll(({ committed }) => committed.join()), ['a,b'])
+  log.commit()
+  t.equal(await read(), 'a,b,c')
+})
+
+t.test('a read waits for the write in flight of a partition without other replicas', async (t) => {
+  const { log, runtime, write } = start()
+  log.isReplicated = false
+  log.holdsAppends = true
   write('a')
-  const read = new TrackedRequest(runtime.run(0, (machine) => machine.count()))
-  const readAll = new TrackedRequest(runtime.readAll((machine) => machine.lines.length))
+  const read = new TrackedRequest(runtime.read(0, ({ committed }) => committed.join()))
   await settle()
   t.equal(read.isSettled, false)
-  t.equal(readAll.isSettled, false)
-  log.commit()
+  log.completeAppends()
   await settle()
-  t.equal(read.response, 2)
-  t.strictSame(readAll.response, [2])
+  t.equal(read.response, 'a')
+})
+
+t.test('a read waits until the loaded records are committed', async (t) => {
+  const { log, runtime, write, pacing } = start()
+  const read = () => new TrackedRequest(runtime.read(0, ({ committed }) => committed.join()))
+  const elect = async (leaderEpoch: number) => {
+    runtime.resign(0)
+    runtime.elect(0, leaderEpoch, log)
+    await runtime.allLoaded()
+  }
+  log.holdsCommits = true
+  write('a')
+  await elect(2)
+  const late = read()
+  pacing.advance(COMMIT_TIMEOUT_MS)
+  const deposed = read()
+  await elect(3)
+  write('b')
+  const served = read()
+  log.commit(1)
+  await settle()
+  t.equal(late.errorCode, ErrorCode.REQUEST_TIMED_OUT)
+  t.equal(deposed.errorCode, ErrorCode.NOT_COORDINATOR)
+  t.equal(served.response, 'a')
+})
+
+t.test('too many uncommitted records fail writes, but no read', async (t) => {
+  const { log, runtime, write } = start()
+  log.holdsCommits = true
+  const names = Array.from({ length: 10_000 }, () => 'a')
+  for (let count = 0; count < MAX_UNCOMMITTED_RECORDS; count += names.length) write(...names)
+  const refused = write('b')
+  t.equal(await runtime.read(0, ({ committed }) => committed.length), 0)
+  await settle()
+  t.equal(refused.errorCode, ErrorCode.COORDINATOR_NOT_AVAILABLE)
+  log.commit()
+  t.equal(await runtime.read(0, ({ committed }) => committed.length), MAX_UNCOMMITTED_RECORDS)
 })
 
 t.test('a rejected append fails only its own operation', async (t) => {

@@ -21,11 +21,14 @@ export const COMMIT_TIMEOUT_MS = 5000
 /** A state machine that only records the replayed events, in order. */
 export class Journal implements StateMachine {
   readonly lines: string[] = []
+  /** The names of the committed records. */
+  readonly committed: string[] = []
   constructor(readonly context: StateMachineContext) {}
 
   replay({ key }: CoordinatorRecord, { offset, producerId }: RecordOrigin): void {
     const owner = producerId === -1 ? '' : ` of ${producerId}`
     this.lines.push(`${offset} ${(key as GroupMetadataKey).group}${owner}`)
+    this.context.whenCommitted(() => this.committed.push((key as GroupMetadataKey).group))
   }
 
   replayEndTransaction(producerId: number, committed: boolean): void {

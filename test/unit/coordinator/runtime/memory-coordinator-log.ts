@@ -19,6 +19,7 @@ export class MemoryCoordinatorLog implements CoordinatorLog {
   readonly name = '__consumer_offsets-0'
   leaderEpoch = 1
   logStartOffset = 0
+  isReplicated = true
   maxBatchBytes = 1_000_000
   /** Appends throw this while it is set. */
   appendError: KafkaError | undefined
@@ -115,9 +116,9 @@ export class MemoryCoordinatorLog implements CoordinatorLog {
     if (!this.holdsCommits) this.commit()
   }
 
-  commit(): void {
-    if (this.highWatermark === this.logEndOffset) return
-    this.highWatermark = this.logEndOffset
+  commit(offset = this.logEndOffset): void {
+    if (this.highWatermark === offset) return
+    this.highWatermark = offset
     for (const listener of [...this.#listeners]) listener(this.highWatermark)
   }
 

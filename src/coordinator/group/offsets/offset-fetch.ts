@@ -1,0 +1,69 @@
+import { ZERO_UUID } from '../../../protocol/codec/index.js'
+import { ErrorCode } from '../../../protocol/errors.js'
+import { ConsumerGroup } from '../consumer/consumer-group.js'
+import { consumerCommitRules } from '../consumer/consumer-group-member.js'
+import type { GroupStore } from '../group-store.js'
+import { validateOffsetFetch } from '../modern/offset-validation.js'
+import { StreamsGroup, streamsCommitRules } from '../streams/streams-group.js'
+import { type CommittedOffset, matchesTopicId, type OffsetState } from './offset-state.js'
+import {
+  type FetchedPartition,
+  type OffsetFetchGroup,
+  type OffsetFetchGroupResult,
+  partitionWithoutOffset,
+} from './responses.js'
+
+/** The state of a partition, at its log end offset or at its high watermark. */
+interface GroupsAndOffsets {
+  readonly groups: GroupStore
+  readonly offsetState: OffsetState
+}
+
+/** @throws KafkaError if the member id or epoch is invalid */
+export function fetchOffsets(
+  { groups, offsetState }: GroupsAndOffsets,
+  request: OffsetFetchGroup,
+  requireStable: boolean,
+): OffsetFetchGroupResult {
+  const { groupId, memberId, memberEpoch } = request
+  const group = groups.findWithOffsets(groupId)
+  if (group instanceof ConsumerGroup) {
+    validateOffsetFetch(group, memberId, memberEpoch, consumerCommitRules)
+  } else if (group instanceof StreamsGroup) {
+    validateOffsetFetch(group, memberId, memberEpoch, streamsCommitRules(group))
+  }
+  const fetched = (topic: string, partition: number, topicId = ZERO_UUID): FetchedPartition => {
+    if (requireStable && offsetState.isPending(groupId, topic, partition)) {
+      return partitionWithoutOffset(partition, ErrorCode.UNSTABLE_OFFSET_COMMIT)
+    }
+    const committed = offsetState.committed.get(groupId, topic, partition)
+    const exists = committed !== undefined && matchesTopicId(committed, topicId)
+    return fetchedPartition(partition, exists ? committed : undefined)
+  }
+  const topics =
+    request.topics === null
+      ? [...offsetState.committed.topicsOf(groupId)].map(([name, partitions]) => ({
+          name,
+          partitions: [...partitions.keys()].map((partition) => fetched(name, partition)),
+        }))
+      : request.topics.map(({ name, topicId, partitionIndexes }) => ({
+          name,
+          topicId,
+          partitions: partitionIndexes.map((partition) => fetched(name, partition, topicId)),
+        }))
+  return { groupId, topics, errorCode: ErrorCode.NONE }
+}
+
+function fetchedPartition(
+  partitionIndex: number,
+  committed: CommittedOffset | undefined,
+): FetchedPartition {
+  if (committed === undefined) return partitionWithoutOffset(partitionIndex, ErrorCode.NONE)
+  return {
+    partitionIndex,
+    committedOffset: committed.offset,
+    committedLeaderEpoch: committed.leaderEpoch,
+    metadata: committed.metadata,
+    errorCode: ErrorCode.NONE,
+  }
+}
