@@ -157,6 +157,8 @@ export const RESTORE_CLIENT_ID = 'samsa-restore'
 
 /** A broker's only route to the controller, whether in the same process or another. */
 export interface ControllerChannel {
+  /** Whether this node has stopped, so that no retry can succeed. */
+  readonly isClosed?: boolean
   /**
    * Sends a request to the active controller and resolves once its records are committed. With an
    * in-process controller, this process's metadata listeners have also seen them by then. Request

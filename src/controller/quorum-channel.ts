@@ -56,6 +56,7 @@ const CHANNELS: Partial<Record<ControllerApi, Channel>> = {
  * flight, so a timeout covers no time in the queue, and leaves the outcome of only that request unknown.
  */
 export class QuorumChannel implements ControllerChannel, MetadataPublisher {
+  isClosed = false
   readonly #options: QuorumChannelOptions
   readonly #clients: NodeClients
   /** A client connection waits for one request at a time, so the connection limits bound these queues. */
@@ -100,6 +101,7 @@ export class QuorumChannel implements ControllerChannel, MetadataPublisher {
   }
 
   close(): void {
+    this.isClosed = true
     this.#clients.close()
   }
 

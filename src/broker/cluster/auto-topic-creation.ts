@@ -1,10 +1,11 @@
-import { OWN_REQUEST } from '../../controller/channel.js'
+import { type ControllerRequestContext, OWN_REQUEST } from '../../controller/channel.js'
 import { groupCoordinatorConfig } from '../../coordinator/group/group-config.js'
 import { OFFSETS_TOPIC, offsetsTopicConfigs } from '../../coordinator/group/offsets-topic.js'
 import { SHARE_STATE_TOPIC } from '../../coordinator/share/share-coordinator-config.js'
 import { TRANSACTION_STATE_TOPIC } from '../../coordinator/transaction/transaction-config.js'
 import type { Logger } from '../../env/logger.js'
 import type { BrokerConfig } from '../../metadata/config/broker-config.js'
+import type { MetadataImage } from '../../metadata/image.js'
 import { isCaseCollision } from '../../metadata/topic-name.js'
 import { failureFields } from '../../network/failure-fields.js'
 import type { RequestContext } from '../../network/handler.js'
@@ -14,27 +15,33 @@ import type {
   CreateTopicsResponse,
 } from '../../protocol/schema/create-topics.js'
 import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.js'
-import { type ForwardingServices, forward } from './forwarding.js'
+import { type ForwardingContext, type ForwardingServices, forward } from './forwarding.js'
 
 const CREATE_TOPICS_VERSION = 7
+/** Maximum time in ms that the responses of a broker in a cluster wait for a creation. */
+const MAX_WAIT_MS = 2000
+/** Maximum number of creations that continue after their wait. Clients request further topics again. */
+export const MAX_BACKGROUND_CREATIONS = 1000
 
 type CreatableTopic = CreateTopicsRequest['topics'][number]
 
 export interface AutoTopicCreationServices extends ForwardingServices {
   readonly config: DynamicBrokerConfig
+  readonly metadata: MetadataImage
   readonly logger: Logger
 }
 
 /** Creates topics automatically when clients first use them (Kafka's `AutoTopicCreationManager`). */
 export class AutoTopicCreation {
-  /** Creations in flight, by topic name. Concurrent requests for a topic share one. */
+  /** The wait for each creation in flight, by topic name. Concurrent requests for a topic share one. */
   readonly #inFlight = new Map<string, Promise<string[]>>()
+  readonly #background = new Set<Promise<string[]>>()
 
   constructor(private readonly services: AutoTopicCreationServices) {}
 
   /**
    * Creates topics with the configured defaults and logs failures. The created topics are usable
-   * when the promise resolves.
+   * when the promise resolves, unless the controller of a cluster is missing or slow.
    *
    * @param isInternal the broker itself needs the topics, regardless of the client's permissions
    * @returns the names that were rejected because they differ from another only in case
@@ -44,27 +51,44 @@ export class AutoTopicCreation {
     context: RequestContext,
     isInternal = false,
   ): Promise<string[]> {
-    const creations = names.flatMap((name) => this.#inFlight.get(name) ?? [])
+    const waits = names.flatMap((name) => this.#inFlight.get(name) ?? [])
     const missing = names.filter((name) => !this.#inFlight.has(name))
-    if (missing.length > 0) {
-      const creation = this.#create(missing, context, isInternal).finally(() => {
-        for (const name of missing) this.#inFlight.delete(name)
-      })
-      for (const name of missing) this.#inFlight.set(name, creation)
-      creations.push(creation)
+    if (missing.length > 0 && this.#background.size < MAX_BACKGROUND_CREATIONS) {
+      const wait = this.#start(missing, isInternal ? OWN_REQUEST : context)
+      for (const name of missing) this.#inFlight.set(name, wait)
+      waits.push(wait)
     }
-    return (await Promise.all(new Set(creations))).flat()
+    return (await Promise.all(new Set(waits))).flat()
   }
 
-  async #create(
-    names: readonly string[],
-    context: RequestContext,
-    isInternal: boolean,
-  ): Promise<string[]> {
+  /**
+   * Starts a creation, and waits for it. Kafka does not wait, and the wait delays the client's other
+   * requests, so it ends early in a cluster. A single broker can only be slow, so it keeps waiting.
+   */
+  #start(names: readonly string[], requester: ControllerRequestContext): Promise<string[]> {
+    const { clocks, metadata } = this.services
+    return new Promise((resolve, reject) => {
+      const endWait = (): void => {
+        if (metadata.brokers.size <= 1) return
+        this.#background.add(creation)
+        resolve([])
+      }
+      const timer = clocks.pacing.after(MAX_WAIT_MS, endWait)
+      const creation = this.#create(names, { ...requester, peer: undefined, onRetry: endWait })
+      creation
+        .finally(() => {
+          timer.cancel()
+          this.#background.delete(creation)
+          for (const name of names) this.#inFlight.delete(name)
+        })
+        .then(resolve, reject)
+    })
+  }
+
+  /** @param requester a copy of the client's context, because automatic creations throttle no client */
+  async #create(names: readonly string[], requester: ForwardingContext): Promise<string[]> {
     const { config, logger } = this.services
     const topics = names.map((name) => creatableTopic(name, config.current))
-    // Clients are not throttled for automatic topic creation.
-    const requester = { ...(isInternal ? OWN_REQUEST : context), peer: context.peer }
     try {
       const results = await createTopics(this.services, topics, requester)
       logFailures(results, logger)
@@ -85,7 +109,7 @@ export class AutoTopicCreation {
 export async function createTopics(
   services: AutoTopicCreationServices,
   topics: CreatableTopic[],
-  context: Parameters<typeof forward>[4],
+  context: ForwardingContext,
 ): Promise<CreateTopicsResponse['topics']> {
   const timeoutMs = services.config.current.get('request.timeout.ms')
   const request = { topics, timeoutMs, validateOnly: false }

@@ -19,8 +19,12 @@ export interface ForwardingServices {
   readonly isForwarded?: boolean
 }
 
-/** The requester and the connection that awaits the response. */
-export type ForwardingContext = ControllerRequestContext & { readonly peer: Peer }
+export interface ForwardingContext extends ControllerRequestContext {
+  /** The connection that awaits the response. Undefined if the request outlives it. */
+  readonly peer: Peer | undefined
+  /** Called whenever the request has to wait for an active controller. */
+  readonly onRetry?: () => void
+}
 
 /** Maximum time to wait for an active controller (`retryTimeoutMs` in Kafka's `BrokerServer`). */
 const RETRY_TIMEOUT_MS = 60_000
@@ -44,7 +48,7 @@ export async function forward<A extends ControllerApi>(
   const deadlineMs = pacing.monotonicMs() + Math.min(timeoutMs, RETRY_TIMEOUT_MS)
   const client = new WaitingClient(context.peer)
   try {
-    while (timeoutMs > 0 && !client.isDisconnected) {
+    while (timeoutMs > 0 && !client.isDisconnected && !controller.isClosed) {
       try {
         return await controller.request(api, version, request, context)
       } catch (error) {
@@ -53,6 +57,7 @@ export async function forward<A extends ControllerApi>(
         if (!isNotController || isForwarded) throw error
       }
       if (pacing.monotonicMs() + RETRY_BACKOFF_MS > deadlineMs) break
+      context.onRetry?.()
       await client.pause(pacing, RETRY_BACKOFF_MS)
     }
   } finally {
@@ -66,8 +71,8 @@ class WaitingClient {
   isDisconnected = false
   #wake: () => void = () => {}
 
-  constructor(private readonly peer: Peer) {
-    peer.endListeners.add(this.#onDisconnect)
+  constructor(private readonly peer: Peer | undefined) {
+    peer?.endListeners.add(this.#onDisconnect)
   }
 
   pause(clock: Clock, delayMs: number): Promise<void> {
@@ -81,7 +86,7 @@ class WaitingClient {
   }
 
   close(): void {
-    this.peer.endListeners.delete(this.#onDisconnect)
+    this.peer?.endListeners.delete(this.#onDisconnect)
   }
 
   readonly #onDisconnect = (): void => {

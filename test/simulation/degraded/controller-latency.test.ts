@@ -1,5 +1,6 @@
 // A broker whose controller is slow or distant keeps working.
 import t, { type Test } from 'tap'
+import { MAX_BACKGROUND_CREATIONS } from '../../../src/broker/cluster/auto-topic-creation.js'
 import { SocketTransport } from '../../../src/client/socket-transport.js'
 import { QuorumController } from '../../../src/controller/quorum-controller.js'
 import { ErrorCode } from '../../../src/protocol/errors.js'
@@ -112,6 +113,58 @@ t.test('the requests for an unreachable controller time out together', (t) =>
     t.strictSame(new Set(codes), new Set([ErrorCode.REQUEST_TIMED_OUT]))
     t.ok(cluster.world.passedMs - startMs < 75_000)
   }),
+)
+
+/** Requests a topic with automatic creation, and disconnects. */
+async function autoCreate(cluster: CommandCluster, name: string) {
+  const client = clientOf(cluster)
+  const startMs = cluster.world.passedMs
+  const request = { topics: [{ name }], allowAutoTopicCreation: true }
+  const { topics } = await client.send(MetadataRequest, MetadataResponse, 12, request)
+  client.close()
+  return { errorCode: topics[0]!.errorCode, ms: cluster.world.passedMs - startMs }
+}
+
+async function topicCount(cluster: CommandCluster): Promise<number> {
+  const request = { topics: null }
+  const { topics } = await clientOf(cluster).send(MetadataRequest, MetadataResponse, 12, request)
+  return topics.length
+}
+
+t.test('Metadata waits for an automatic creation only briefly', (t) =>
+  CommandCluster.run(1, async (cluster) => {
+    const seen = delayCreations(t, cluster, (number) => (number === 1 ? 1_000 : 4_000))
+    t.equal((await autoCreate(cluster, 'quick')).errorCode, ErrorCode.NONE)
+    const [, queued] = await Promise.all([
+      autoCreate(cluster, 'slow'),
+      cluster.sleep(100).then(() => autoCreate(cluster, 'queued')),
+    ])
+    t.equal(queued.errorCode, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
+    t.ok(queued.ms < 2_200)
+    t.ok((await autoCreate(cluster, 'queued')).ms < 200, 'a repeated request does not wait again')
+    await cluster.sleep(10_000)
+    t.equal(await topicCount(cluster), 3)
+    t.equal(seen.count, 3)
+  }),
+)
+
+t.test(
+  'without a controller, Metadata does not wait, and a limited number of creations continue',
+  (t) =>
+    CommandCluster.run(1, async (cluster) => {
+      await cluster.stop(9)
+      for (const name of namesOf(3)) {
+        const { errorCode, ms } = await autoCreate(cluster, name)
+        t.equal(errorCode, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
+        t.ok(ms < 200)
+      }
+      const seen = delayCreations(t, cluster, () => 0)
+      await Promise.all(namesOf(MAX_BACKGROUND_CREATIONS).map((name) => autoCreate(cluster, name)))
+      await autoCreate(cluster, 'excess')
+      await cluster.startNode(9)
+      await cluster.sleep(30_000)
+      t.equal(seen.count, MAX_BACKGROUND_CREATIONS)
+    }),
 )
 
 t.test('a starting broker lists itself in its first response', (t) =>
