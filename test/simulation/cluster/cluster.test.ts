@@ -4,11 +4,12 @@ import { addCounts, COUNTER_NAMES, canOccur } from './counters.js'
 import { FAULT_KINDS } from './nemesis.js'
 import { FIRST_CAREFUL_SEED } from './operator/careful-simulation.js'
 import { FIRST_OPERATOR_SEED } from './operator/operator-simulation.js'
-import { FIRST_FAST_SEED, scenarioOf, type WorkloadName } from './scenario.js'
+import { FIRST_BUSY_SEED, FIRST_FAST_SEED, scenarioOf, type WorkloadName } from './scenario.js'
 import { simulateCluster } from './simulation.js'
 
 /** The seeds that CI runs. They do not overlap with those of the soak test. */
 const SEEDS = [1_000_008, 1_000_002, 1_000_005, 1_000_017, 1_000_027, 1_000_032, 1_000_040]
+const BUSY_SEEDS = [0, 1, 2, 3].map((index) => FIRST_BUSY_SEED + index)
 /** A change of the broker changes every run. If the sample then lacks an event, these seeds extend it. */
 const SPARE_SEEDS = Array.from({ length: 100 }, (_, index) => 1_000_100 + index)
 /** Too rare for a small sample. The soak test requires these too. */
@@ -51,7 +52,7 @@ t.test('clusters keep their invariants under all faults', async (t) => {
     return lines.join('\n')
   }
   t.equal(await run(SEEDS[0]!), await run(SEEDS[0]!), 'the same seed produces the same trace')
-  for (const seed of SEEDS.slice(1)) await run(seed)
+  for (const seed of [...SEEDS.slice(1), ...BUSY_SEEDS]) await run(seed)
   const missing = () =>
     [...COUNTER_NAMES, ...FAULT_KINDS].filter((name) => !totals[name] && !RARE.has(name))
   for (const seed of SPARE_SEEDS) {
@@ -138,4 +139,8 @@ t.test('a delete horizon causes no stray log after compaction is disabled', (t) 
 
 t.test('a controller that has resigned during a stop logs no stack trace', (t) =>
   t.resolves(simulateCluster(2102061)),
+)
+
+t.test('the checker sees the disconnection of a member that only sent a commit', (t) =>
+  t.resolves(simulateCluster(2078066)),
 )

@@ -32,6 +32,7 @@ const EVENTS = {
   ],
   share: ['share acknowledgements', 'share redeliveries', 'share snapshots', 'dead letters'],
   unclean: ['unclean elections', 'losses by unclean elections'],
+  admin: ['admin changes', 'described members', 'described transactions'],
   disks: [
     'directory moves',
     'offline directories',
@@ -42,6 +43,7 @@ const EVENTS = {
   ],
 } as const
 
+export const ADMIN_EVENTS: readonly string[] = EVENTS.admin
 export const COUNTER_NAMES = Object.values(EVENTS).flat()
 
 /** Returns whether a scenario has the part that causes an event or fault. */

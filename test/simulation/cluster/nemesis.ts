@@ -108,6 +108,13 @@ export class Nemesis {
     }
   }
 
+  /** Delays all traffic, but by much less than any timeout. Used instead of {@link start}. */
+  addLatency(): void {
+    const meanMs = this.#pick([10, 40, 80])
+    this.cluster.trace(`latency is about ${meanMs} ms`)
+    this.cluster.world.network.latencyMs = () => meanMs * (0.5 + this.#random.fraction())
+  }
+
   /** Clears all faults and starts the nodes that are down. */
   async end(): Promise<void> {
     this.#hasEnded = true

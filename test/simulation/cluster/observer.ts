@@ -2,6 +2,7 @@ import type { BrokerServices } from '../../../src/broker/services.js'
 import { type Peer, PooledResponse } from '../../../src/network/handler.js'
 import type { Exchange, RequestInterceptor } from '../../../src/network/interceptor.js'
 import type { Message } from '../../../src/protocol/codec/index.js'
+import { getOrCreate } from './model/get-or-create.js'
 import type { PartitionHistory } from './model/partition-history.js'
 
 /** Receives a batch of a partition. */
@@ -23,16 +24,16 @@ export class Observer {
   readonly onCommitted: BatchListener[] = []
   /** Receive each batch when the first replica has written it. It may never be committed. */
   readonly onAppended: ((batch: Buffer, history: PartitionHistory, nodeId: number) => void)[] = []
-  readonly #listeners = new Map<unknown, RequestListener<never, never>>()
+  readonly #listeners = new Map<unknown, RequestListener<never, never>[]>()
   #deferred: (() => void)[] = []
 
-  /** Sets the listener of one API. */
+  /** Adds a listener for one API. */
   onRequest<V, I, RV, RI>(
     request: Message<V, I>,
     _response: Message<RV, RI>,
     listener: RequestListener<V, RI>,
   ): void {
-    this.#listeners.set(request, listener)
+    getOrCreate(this.#listeners, request, () => []).push(listener)
   }
 
   committed(batch: Buffer, history: PartitionHistory): void {
@@ -47,22 +48,27 @@ export class Observer {
 
   /** @param brokerOf returns undefined unless the broker is running */
   interceptor(brokerOf: () => BrokerServices | undefined): RequestInterceptor {
-    const checks = new WeakMap<Exchange, (response: never) => void>()
+    const checks = new WeakMap<Exchange, ((response: never) => void)[]>()
     return {
       acceptsRegions: true,
       intercept: (exchange, proceed) => {
-        const listener = this.#listeners.get(exchange.handler.request)
-        const broker = listener && brokerOf()
-        const check = broker && listener?.(exchange.request as never, broker, exchange.context.peer)
-        if (check) checks.set(exchange, check)
+        const listeners = this.#listeners.get(exchange.handler.request)
+        const broker = listeners && brokerOf()
+        if (listeners && broker) {
+          const { request, context } = exchange
+          checks.set(
+            exchange,
+            listeners.flatMap((each) => each(request as never, broker, context.peer) ?? []),
+          )
+        }
         return proceed()
       },
       responded: (exchange, { response }) => {
-        const check = checks.get(exchange)
         // The code of a killed process can still run, but its responses are not sent.
-        if (check === undefined || typeof response === 'symbol' || !brokerOf()) return
+        if (!checks.has(exchange) || typeof response === 'symbol' || !brokerOf()) return
         const message = response instanceof PooledResponse ? response.message : response
-        this.#deferred.push(() => check(message as never))
+        for (const check of checks.get(exchange)!)
+          this.#deferred.push(() => check(message as never))
       },
     }
   }

@@ -22,7 +22,7 @@ const PLATFORMS: readonly DiskPlatform[] = [
   'linux',
 ]
 
-export type WorkloadName = 'churn' | 'pipeline' | 'groups' | 'share' | 'unclean'
+export type WorkloadName = 'churn' | 'pipeline' | 'groups' | 'share' | 'unclean' | 'admin'
 
 /** A run has only some of the workloads, which keeps it short. */
 const WORKLOADS: readonly (readonly WorkloadName[])[] = [
@@ -43,6 +43,14 @@ export const FAST_SETTINGS = Object.fromEntries(
     .filter(([name]) => !name.endsWith('.num.partitions'))
     .map(([name, value]) => [name, Number(value)]),
 )
+
+/** Seeds from this one add an administrator. Half of them have latency as their only fault. */
+export const FIRST_BUSY_SEED = 5_000_000
+const BUSY_WORKLOADS: readonly (readonly WorkloadName[])[] = [
+  ['admin', 'churn'],
+  ['admin', 'pipeline'],
+  ['admin', 'share', 'groups'],
+]
 
 /** The session timeout of consumer groups and share groups. */
 export const SESSION_TIMEOUT_MS = 2_000
@@ -80,6 +88,8 @@ const SEEDS_WITHOUT_REGIONS = new Set([
 export interface Scenario {
   readonly roles: readonly Roles[]
   readonly isFast: boolean
+  /** Nothing fails, and every node can reach the others. */
+  readonly hasOnlyLatency: boolean
   readonly platform: DiskPlatform
   readonly settings: Readonly<Record<string, number>>
   /** Every topic has `flush.messages=1`. */
@@ -96,7 +106,9 @@ export function scenarioOf(seed: number): Scenario {
   const random = seededRandom(seed)
   const pick = <T>(...values: T[]): T => values[random.int(values.length)]!
   const flushesEveryAppend = seed % 5 === 0
-  const isFast = seed >= FIRST_FAST_SEED
+  const isBusy = seed >= FIRST_BUSY_SEED
+  const isFast = !isBusy && seed >= FIRST_FAST_SEED
+  const hasOnlyLatency = isBusy && seed % 4 < 2
   const settings = {
     ...(seed % 2 === 0 && SNAPSHOTS),
     ...(flushesEveryAppend && { 'log.flush.interval.messages': 1 }),
@@ -113,17 +125,19 @@ export function scenarioOf(seed: number): Scenario {
     ...COORDINATOR_SETTINGS,
     ...(isFast && FAST_SETTINGS),
   }
+  const ordinaryWorkloads = isFast ? FAST_WORKLOADS : WORKLOADS
   const platform = PLATFORMS[seed % PLATFORMS.length]!
   return {
     roles: TOPOLOGIES[seed % TOPOLOGIES.length]!,
     isFast,
+    hasOnlyLatency,
     platform,
     settings,
     flushesEveryAppend,
-    workloads: pick(...(isFast ? FAST_WORKLOADS : WORKLOADS)),
+    workloads: pick(...(isBusy ? BUSY_WORKLOADS : ordinaryWorkloads)),
     groupProtocol: pick('classic', 'consumer', 'consumer'),
     // Simultaneous power failures leave no margin for the loss of a disk.
-    hasSeveralDisks: pick(false, true) && !flushesEveryAppend,
+    hasSeveralDisks: pick(false, true) && !flushesEveryAppend && !hasOnlyLatency,
     hasRegions: !SEEDS_WITHOUT_REGIONS.has(seed),
   }
 }

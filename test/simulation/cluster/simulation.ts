@@ -1,4 +1,5 @@
 import { assertInvariant, BrokenInvariant } from '../../support/broken-invariant.js'
+import { AdminWorkload } from './admin/admin-workload.js'
 import { ChurnWorkload } from './churn/churn-workload.js'
 import { SimulatedCluster } from './cluster.js'
 import { ClassicGroupModel } from './coordinators/classic-group-model.js'
@@ -17,7 +18,7 @@ import { Observer } from './observer.js'
 import { CarefulSimulation, FIRST_CAREFUL_SEED } from './operator/careful-simulation.js'
 import { FIRST_OPERATOR_SEED, OperatorSimulation } from './operator/operator-simulation.js'
 import { PipelineWorkload } from './pipeline-workload.js'
-import { type Scenario, scenarioOf, type WorkloadName } from './scenario.js'
+import { FIRST_BUSY_SEED, type Scenario, scenarioOf, type WorkloadName } from './scenario.js'
 import { ShareWorkload } from './share/share-workload.js'
 import type { SimulatedWorkload, SimulationContext } from './simulated-workload.js'
 import { UncleanWorkload } from './unclean/unclean-workload.js'
@@ -41,6 +42,7 @@ const WORKLOADS: Record<WorkloadName, new (context: SimulationContext) => Simula
   groups: GroupWorkload,
   share: ShareWorkload,
   unclean: UncleanWorkload,
+  admin: AdminWorkload,
 }
 
 type Write = (line: string) => void
@@ -110,7 +112,8 @@ class Simulation implements SimulationContext {
     // The first disk fails before other faults use up the crash budget.
     this.#disks?.start()
     await world.pass(WARM_UP_MS / 2)
-    this.#nemesis.start(this.observer)
+    if (this.scenario.hasOnlyLatency) this.#nemesis.addLatency()
+    else this.#nemesis.start(this.observer)
     await world.pass(FAULT_PHASE_MS)
     const ended = this.#nemesis.end()
     await this.#disks?.stop()
@@ -138,6 +141,7 @@ class Simulation implements SimulationContext {
 }
 
 function createSimulation(seed: number, write: Write | undefined) {
+  if (seed >= FIRST_BUSY_SEED) return new Simulation(seed, write)
   if (seed >= FIRST_CAREFUL_SEED) return new CarefulSimulation(seed, write)
   if (seed >= FIRST_OPERATOR_SEED) return new OperatorSimulation(seed, write)
   return new Simulation(seed, write)

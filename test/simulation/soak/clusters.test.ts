@@ -3,10 +3,10 @@ import { availableParallelism } from 'node:os'
 import { Worker } from 'node:worker_threads'
 import t, { type Test } from 'tap'
 import { selectSeeds } from '../../support/seed-ranges.js'
-import { addCounts } from '../cluster/counters.js'
+import { ADMIN_EVENTS, addCounts } from '../cluster/counters.js'
 import { FIRST_CAREFUL_SEED } from '../cluster/operator/careful-simulation.js'
 import { FIRST_OPERATOR_SEED } from '../cluster/operator/operator-simulation.js'
-import { FIRST_FAST_SEED } from '../cluster/scenario.js'
+import { FIRST_BUSY_SEED, FIRST_FAST_SEED } from '../cluster/scenario.js'
 import type { SeedResult } from './cluster-seeds.js'
 
 const { source, ranges } = selectSeeds({
@@ -15,12 +15,14 @@ const { source, ranges } = selectSeeds({
     [1, 2_000],
     [FIRST_OPERATOR_SEED + 101, FIRST_OPERATOR_SEED + 600],
     [FIRST_CAREFUL_SEED + 101, FIRST_CAREFUL_SEED + 400],
+    [FIRST_BUSY_SEED + 101, FIRST_BUSY_SEED + 300],
   ],
   daily: [
     { count: 300 },
     { base: FIRST_FAST_SEED, count: 100 },
     { base: FIRST_OPERATOR_SEED, count: 100 },
     { base: FIRST_CAREFUL_SEED, count: 100 },
+    { base: FIRST_BUSY_SEED, count: 50 },
   ],
 })
 const PROGRESS_INTERVAL = 100
@@ -50,7 +52,10 @@ async function simulateRange(t: Test, from: number, to: number): Promise<void> {
   t.comment(JSON.stringify(totals))
   // In the small sample of one date, an event can be rare by chance.
   if (source === 'date') return
+  const hasAdmin = from >= FIRST_BUSY_SEED
   for (const [name, count] of Object.entries(totals)) {
+    // Only the seeds with an administrator have its events, and the other seeds cover the rest.
+    if (ADMIN_EVENTS.includes(name) !== hasAdmin) continue
     t.ok(count >= Math.floor(done / 10), `at least once in 10 runs: ${name}`)
   }
 }

@@ -18,6 +18,10 @@ import {
   OffsetCommitKey,
   type OffsetCommitValue,
 } from '../../../../src/protocol/schema/group-records.js'
+import {
+  OffsetCommitRequest,
+  OffsetCommitResponse,
+} from '../../../../src/protocol/schema/offset-commit.js'
 import { assertInvariant } from '../../../support/broken-invariant.js'
 import { committerOf } from '../../../support/cluster/group-member.js'
 import { mayHaveElapsed } from '../cluster.js'
@@ -57,6 +61,8 @@ export class ConsumerGroupModel {
   readonly #groups = new Map<string, Group>()
   /** By member id. */
   readonly #heartbeats = new Map<string, Heartbeat[]>()
+  /** The connection of the latest heartbeat or offset commit, by member id and node id. */
+  readonly #peers = new Map<string, Peer>()
   /** All committed assignments, by member id. */
   readonly #assignments = new Map<string, ConsumerGroupCurrentMemberAssignmentValue[]>()
 
@@ -75,11 +81,16 @@ export class ConsumerGroupModel {
         this.#checkRemoval((key as ConsumerGroupMemberMetadataKey).memberId, nodeId, offset)
       }
     })
+    observer.onRequest(OffsetCommitRequest, OffsetCommitResponse, ({ memberId }, broker, peer) => {
+      this.#peers.set(`${memberId} ${broker.nodeId}`, peer)
+      return undefined
+    })
     observer.onRequest(
       ConsumerGroupHeartbeatRequest,
       ConsumerGroupHeartbeatResponse,
       (request, broker, peer) => {
         const { groupId, memberId, memberEpoch: epoch, topicPartitions } = request
+        this.#peers.set(`${memberId} ${broker.nodeId}`, peer)
         const heartbeat = {
           nodeId: broker.nodeId,
           peer,
@@ -121,7 +132,9 @@ export class ConsumerGroupModel {
       (each) => each.hasSucceeded && each.nodeId === nodeId && each.logOffset <= logOffset,
     )
     const silentMs = this.context.cluster.clock.now() - (last?.atMs ?? 0)
-    const isDisconnected = this.context.scenario.isFast && last?.peer.clientClosedMs !== undefined
+    const peers = [last?.peer, this.#peers.get(`${memberId} ${nodeId}`)]
+    const isDisconnected =
+      this.context.scenario.isFast && peers.some((peer) => peer?.clientClosedMs !== undefined)
     const timeoutMs = isDisconnected
       ? FAST_SETTINGS['samsa.group.disconnected.member.timeout.ms']!
       : SESSION_TIMEOUT_MS
