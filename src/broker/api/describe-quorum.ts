@@ -1,5 +1,4 @@
 import type { Handler } from '../../network/handler.js'
-import { ErrorCode, errorText } from '../../protocol/errors.js'
 import { describeQuorum as describeQuorumWith } from '../../raft/wire/describe-quorum.js'
 import { AclOperation, type Authorizer, type Subject } from '../../security/authorizer.js'
 import {
@@ -17,6 +16,5 @@ export const describeQuorum = (services: ClusterAlterationServices): Handler =>
 
 /** @throws KafkaError CLUSTER_AUTHORIZATION_FAILED */
 export function requireDescribeQuorum(authorizer: Authorizer, subject: Subject): void {
-  const message = errorText(ErrorCode.CLUSTER_AUTHORIZATION_FAILED)
-  requireClusterAccess(authorizer, subject, AclOperation.DESCRIBE, message)
+  requireClusterAccess(authorizer, subject, AclOperation.DESCRIBE)
 }

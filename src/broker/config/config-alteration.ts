@@ -67,7 +67,12 @@ export async function alterConfigsOf<R extends AlteredResource>(
   }
   const remaining = resources.filter((resource) => !results.has(keyOf(resource)))
   if (remaining.length > 0) {
-    const { responses } = await send(remaining)
+    const { responses } = await send(remaining).catch((error) => {
+      // A timeout keeps the local results, which may already have taken effect.
+      const result = toApiError(error)
+      if (result.errorCode !== ErrorCode.REQUEST_TIMED_OUT) throw error
+      return { responses: remaining.map((resource) => ({ ...resource, ...result })) }
+    })
     for (const { errorCode, errorMessage, ...resource } of responses) {
       results.set(keyOf(resource), { errorCode, errorMessage })
     }

@@ -190,7 +190,7 @@ export function unregisterBroker(
       unregistration,
     ],
     divisible: true,
-    response: NO_ERROR,
+    response: { ...NO_ERROR, errorMessage: '' },
   }
 }
 

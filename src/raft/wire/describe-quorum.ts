@@ -1,7 +1,7 @@
 import type { Clock } from '../../env/time/clock.js'
 import { type Handler, handler, type RequestContext } from '../../network/handler.js'
 import { ZERO_UUID } from '../../protocol/codec/index.js'
-import { ErrorCode } from '../../protocol/errors.js'
+import { ErrorCode, errorText } from '../../protocol/errors.js'
 import { METADATA_TOPIC } from '../../protocol/metadata-topic.js'
 import {
   DescribeQuorumRequest,
@@ -37,9 +37,9 @@ export const describeQuorum = (
         ? response
         : withoutDirectories(response)
     },
-    refuse: (_, { code, message }) => ({
+    refuse: (_, { code }) => ({
       errorCode: code,
-      errorMessage: message,
+      errorMessage: errorText(code),
       topics: [],
       nodes: [],
     }),
@@ -89,10 +89,10 @@ export function quorumDescription(
   }
 }
 
-const partitionError = (errorCode: ErrorCode, errorMessage: string): Partition => ({
+const partitionError = (errorCode: ErrorCode): Partition => ({
   partitionIndex: 0,
   errorCode,
-  errorMessage,
+  errorMessage: errorText(errorCode),
   leaderId: 0,
   leaderEpoch: 0,
   highWatermark: 0,
@@ -100,19 +100,11 @@ const partitionError = (errorCode: ErrorCode, errorMessage: string): Partition =
   observers: [],
 })
 
-const UNKNOWN = partitionError(
-  ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-  'This server does not host this topic-partition.',
-)
+const UNKNOWN = partitionError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
 
 function describe({ core, voters, nodeId }: RaftDriver, clock: Clock): Partition {
   const { state, log, highWatermark } = core
-  if (state.name !== 'leader') {
-    return partitionError(
-      ErrorCode.NOT_LEADER_OR_FOLLOWER,
-      'This node is not the leader of the metadata quorum.',
-    )
-  }
+  if (state.name !== 'leader') return partitionError(ErrorCode.NOT_LEADER_OR_FOLLOWER)
   const nowMs = clock.now()
   const wallOffsetMs = nowMs - clock.monotonicMs()
   const timestampOf = (timeMs = Number.NEGATIVE_INFINITY): number =>

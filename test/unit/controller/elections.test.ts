@@ -95,7 +95,7 @@ t.test('an election for all partitions reports only those that needed one', asyn
 t.test('an unregistered broker loses its leaderships', async (t) => {
   const cluster = twoBrokers('orders')
   const { response, records } = cluster.request('UnregisterBroker', { brokerId: 1 })
-  t.strictSame(response, { errorCode: 0, errorMessage: null })
+  t.strictSame(response, { errorCode: 0, errorMessage: '' })
   t.strictSame(typesOf(records), ['PartitionChangeRecord', 'UnregisterBrokerRecord'])
   assertMatch(t, cluster.partition('orders'), { leader: 2, isr: [2] })
   t.strictSame([...cluster.state.brokers.keys()], [2])

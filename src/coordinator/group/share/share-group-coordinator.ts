@@ -51,7 +51,8 @@ export class ShareGroupCoordinator {
         return this.partitions.read(
           groupId,
           ({ queries }) => queries.describeShare(groupId),
-          (error) => shareDescribeError(groupId, error.code, messageOf(error)),
+          (error) =>
+            shareDescribeError(groupId, error.code, messageOf(error) ?? errorText(error.code)),
         )
       }),
     )
