@@ -72,7 +72,10 @@ const quick = [
     files: ['integration'],
     without: [...slowIntegration, ...integrationParts],
   },
-  { name: 'recordings', files: ['oracle/recordings', 'oracle/deviations', 'oracle/rules'] },
+  {
+    name: 'recordings',
+    files: ['oracle/recordings', 'oracle/deviations', 'oracle/rules', 'oracle/degraded'],
+  },
   { name: 'kafkajs', files: ['compat/kafkajs'], without: kafkajsClusters },
   { name: 'command-start', files: commandStart },
   {

@@ -52,13 +52,13 @@ export class VirtualWorld {
   }
 
   /** Advances time until the promise settles. */
-  async run<T>(promise: Promise<T>): Promise<T> {
+  async run<T>(promise: Promise<T>, timeoutMs?: number): Promise<T> {
     let isSettled = false
     const onSettled = (): void => {
       isSettled = true
     }
     promise.then(onSettled, onSettled)
-    await this.runUntil(() => isSettled)
+    await this.runUntil(() => isSettled, timeoutMs)
     return promise
   }
 
