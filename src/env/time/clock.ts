@@ -86,6 +86,24 @@ export const pause = (clock: Clock, ms: number): Promise<void> =>
     clock.after(ms, resolve)
   })
 
+/** Returns the result of some work, or that of `onTimeout` after `ms` milliseconds. The work is not cancelled. */
+export async function withTimeout<T>(
+  clock: Clock,
+  ms: number,
+  work: T | Promise<T>,
+  onTimeout: () => T,
+): Promise<T> {
+  let timer: Timer | undefined
+  const timeout = new Promise<void>((resolve) => {
+    timer = clock.after(ms, resolve)
+  })
+  try {
+    return await Promise.race([work, timeout.then(onTimeout)])
+  } finally {
+    timer?.cancel()
+  }
+}
+
 /** Converts a monotonic time to the wall time, for display. */
 export const toWallTime = (clock: Clock, timeMs: number): number =>
   clock.now() + (timeMs - clock.monotonicMs())

@@ -2,7 +2,7 @@
 
 import type { BrokerTopicClients } from '../../../console/topics/client-routes.js'
 import { httpGet } from '../../../env/net/http-get.js'
-import type { Timer } from '../../../env/time/clock.js'
+import { withTimeout } from '../../../env/time/clock.js'
 import { CONSOLE_PATH } from '../../../harness/control/endpoint.js'
 import {
   groupLimitations,
@@ -46,7 +46,7 @@ export async function findTopicClients(
 ): Promise<DescribedClients> {
   let found: BrokerTopicClients
   try {
-    found = await withTimeout(call, CONSOLE_TIMEOUT_MS, (signal) =>
+    found = await withClientsTimeout(call, CONSOLE_TIMEOUT_MS, (signal) =>
       queryConsole(call, topic, signal),
     )
   } catch (error) {
@@ -90,7 +90,7 @@ async function withGroups(
 ): Promise<DescribedClients> {
   const load = async () => TopicGroups.load((await call.kafka()).brokers, [topic])
   try {
-    const groups = await withTimeout(call, GROUPS_TIMEOUT_MS, load)
+    const groups = await withClientsTimeout(call, GROUPS_TIMEOUT_MS, load)
     return {
       ...known,
       readers: mergeReaders([...(known.readers ?? []), ...groupReaders(groups, topic)]),
@@ -105,7 +105,7 @@ async function withGroups(
 const messageOf = (error: unknown): string => (error as Error).message
 
 /** @param defaultMs the timeout without `--clients` */
-async function withTimeout<T>(
+async function withClientsTimeout<T>(
   call: CommandContext,
   defaultMs: number,
   work: (signal: AbortSignal) => Promise<T>,
@@ -114,18 +114,10 @@ async function withTimeout<T>(
   const timeoutMs = isRequested ? REQUESTED_TIMEOUT_MS : defaultMs
   const advice = isRequested ? '' : '. Use --clients to wait longer'
   const abort = new AbortController()
-  let timer: Timer | undefined
-  const timeout = new Promise<never>((_, reject) => {
-    timer = call.clock.after(timeoutMs, () => {
-      reject(new Error(`the query timed out after ${formatDuration(timeoutMs)}${advice}`))
-      abort.abort()
-    })
+  return withTimeout(call.clock, timeoutMs, work(abort.signal), () => {
+    abort.abort()
+    throw new Error(`the query timed out after ${formatDuration(timeoutMs)}${advice}`)
   })
-  try {
-    return await Promise.race([work(abort.signal), timeout])
-  } finally {
-    timer?.cancel()
-  }
 }
 
 export function clientLines(clients: DescribedClients): readonly string[] {
