@@ -1,5 +1,5 @@
 import type { RequestClient } from '../client/node-client.js'
-import { ErrorCode, KafkaError } from '../protocol/errors.js'
+import { ErrorCode, KafkaError, requireNone } from '../protocol/errors.js'
 import {
   ConsumerGroupDescribeRequest,
   ConsumerGroupDescribeResponse,
@@ -16,16 +16,32 @@ const LIST_VERSION = 5
 const CONSUMER_DESCRIBE_VERSION = 1
 const DESCRIBE_VERSION = 6
 
+export type ListedGroup = ListGroupsResponse['groups'][number]
 export type DescribedConsumerGroup = ConsumerGroupDescribeResponse['groups'][number]
 export type DescribedClassicGroup = DescribeGroupsResponse['groups'][number]
 
-/** Lists the groups that one broker coordinates. The caller checks the error code. */
-export function listGroups(
+/** Lists the groups that one broker coordinates. @throws KafkaError */
+export async function listGroups(
   broker: RequestClient,
   filters: Partial<ListGroupsRequest> = {},
-): Promise<ListGroupsResponse> {
+): Promise<readonly ListedGroup[]> {
   const request = { statesFilter: [], typesFilter: [], ...filters }
-  return broker.send(ListGroupsRequest, ListGroupsResponse, LIST_VERSION, request)
+  const response = await broker.send(ListGroupsRequest, ListGroupsResponse, LIST_VERSION, request)
+  requireNone(response.errorCode)
+  return response.groups
+}
+
+/** The errors of a description that mean that no group of this type exists here. */
+const ABSENT: readonly number[] = [
+  ErrorCode.GROUP_ID_NOT_FOUND,
+  ErrorCode.INVALID_GROUP_ID,
+  ErrorCode.NOT_COORDINATOR,
+  ErrorCode.UNSUPPORTED_VERSION,
+]
+
+/** @throws KafkaError if a description has failed although the group may exist */
+export function requireNoneOrAbsent(group: { readonly errorCode: number } | undefined): void {
+  if (group !== undefined && !ABSENT.includes(group.errorCode)) requireNone(group.errorCode)
 }
 
 /**
@@ -52,7 +68,10 @@ export async function describeConsumerGroup(
     DESCRIBE_VERSION,
     { groups: [groupId] },
   )
-  return { classic: groups[0]! }
+  const classic = groups[0]!
+  // The first error matters only if the group is not a classic one.
+  if (classic.groupState === '' || classic.groupState === 'Dead') requireNoneOrAbsent(consumer)
+  return { classic }
 }
 
 /** A group can be deleted or reset only while it has no members. @throws KafkaError */

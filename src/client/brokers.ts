@@ -1,3 +1,4 @@
+import type { Clock } from '../env/time/clock.js'
 import type { TopicPartition } from '../protocol/topic-partition.js'
 import type { RequestClient } from './node-client.js'
 import type { ErrorTest } from './retry.js'
@@ -7,7 +8,7 @@ export type CoordinatorKind = 'group' | 'transaction'
 /** Options for requests over sockets. Brokers in this process need neither connections nor retries. */
 export interface RouteOptions {
   /** Selects a separate connection, because a broker responds to the requests of one connection in order. */
-  readonly channel?: 'fetch' | 'heartbeat' | 'join'
+  readonly channel?: 'fetch' | 'heartbeat' | 'join' | 'quorum'
   /** Replaces the request timeout, in ms. */
   readonly timeoutMs?: number
   /** Selects the errors of a response after which the request is repeated (default: `isRetriable`). */
@@ -37,6 +38,10 @@ export interface Brokers {
   readonly client: RequestClient
   /** One client per broker. */
   readonly clients: readonly RequestClient[]
+  /** The node id of each of the {@link clients}. */
+  readonly nodeIds: readonly number[]
+  /** The pacing clock. */
+  readonly clock: Clock
   /** Set if `clients` omits the brokers in other processes, which `leader` still reaches. */
   readonly isLocalOnly?: boolean
   leader(topic: string, partition: number, options?: RouteOptions): RequestClient

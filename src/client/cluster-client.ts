@@ -166,7 +166,11 @@ export class ClusterClient implements Brokers {
   }
 
   get clients(): readonly RequestClient[] {
-    return [...this.#brokers.keys()].map((id) => this.broker(id))
+    return this.nodeIds.map((id) => this.broker(id))
+  }
+
+  get nodeIds(): readonly number[] {
+    return [...this.#brokers.keys()]
   }
 
   /**

@@ -9,6 +9,7 @@ import type {
   ShareRecordView,
   TransactionView,
 } from '../admin/views.js'
+import type { Brokers } from '../client/brokers.js'
 import { OFFSETS_TOPIC } from '../coordinator/group/offsets-topic.js'
 import { TRANSACTION_STATE_TOPIC } from '../coordinator/transaction/transaction-config.js'
 import type { HttpHandler } from '../env/net/http.js'
@@ -16,9 +17,10 @@ import type { Clock } from '../env/time/clock.js'
 import type { StallWatch } from '../env/time/stall-watch.js'
 import type { MetadataImage } from '../metadata/image.js'
 import type { BrokerServer } from '../node/broker-server.js'
-import { groupIds } from '../observe/inspect/groups.js'
+import { gapText, incompleteText, type Listing } from '../observe/inspect/coordinators.js'
+import { groupIdListing, groupIds } from '../observe/inspect/groups.js'
 import { waitForNewLeaders } from '../observe/inspect/leader-state.js'
-import { transactionViews } from '../observe/inspect/transactions.js'
+import { transactionListing } from '../observe/inspect/transactions.js'
 import type { JournalEntry } from '../observe/journal-entry.js'
 import { NotRunningError } from '../observe/local-broker.js'
 import { KafkaError } from '../protocol/errors.js'
@@ -283,13 +285,31 @@ export abstract class TestBrokers implements RunningBrokers {
   }
 
   async groups(): Promise<readonly string[]> {
-    await this.#checkLeaders('The list of groups', [OFFSETS_TOPIC])
-    return groupIds(this.#parts.running)
+    return (await this.#listings.groups()).items
   }
 
   async transactions(): Promise<readonly TransactionView[]> {
-    await this.#checkLeaders('The list of transactions', [TRANSACTION_STATE_TOPIC])
-    return transactionViews(this.#parts.running)
+    return (await this.#listings.transactions()).items
+  }
+
+  readonly #listings: ControlContext['listings'] = {
+    groups: () => this.#list('groups', OFFSETS_TOPIC, groupIdListing),
+    transactions: () => this.#list('transactions', TRANSACTION_STATE_TOPIC, transactionListing),
+  }
+
+  /** Reports a listing that is incomplete. */
+  async #list<T>(
+    subject: string,
+    topic: string,
+    list: (brokers: Brokers) => Promise<Listing<T>>,
+  ): Promise<Listing<T>> {
+    await waitForNewLeaders(() => this.#parts.running, this.pacing, [topic])
+    const listing = await list(this.#parts.running)
+    if (listing.gaps.length > 0) {
+      const message = `The ${incompleteText(subject, listing.gaps.map(gapText))}`
+      this.#parts.instruments.checks.reject(new IncompleteResultError(message))
+    }
+    return listing
   }
 
   /** Reports a result that lacks the data of an unavailable partition. */
@@ -597,6 +617,7 @@ export abstract class TestBrokers implements RunningBrokers {
         undo: () => this.content.undo(),
         restore: (snapshot) => this.content.restore(snapshot),
       },
+      listings: this.#listings,
       checks: instruments.checks,
       tests: this.#scopes,
       processing: this.#processing,

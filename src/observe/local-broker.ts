@@ -3,6 +3,7 @@ import type { BrokerServices } from '../broker/services.js'
 import type { Brokers } from '../client/brokers.js'
 import type { InProcessTransport } from '../client/in-process-transport.js'
 import type { RequestClient } from '../client/node-client.js'
+import type { Clock } from '../env/time/clock.js'
 import type { BrokerServer } from '../node/broker-server.js'
 import type { Log } from '../storage/log/log.js'
 
@@ -50,6 +51,14 @@ export class LocalBroker implements LocalBrokers {
 
   get clients(): readonly InProcessTransport[] {
     return [this.client]
+  }
+
+  get nodeIds(): readonly number[] {
+    return [this.server.nodeId]
+  }
+
+  get clock(): Clock {
+    return this.services.clocks.pacing
   }
 
   get services(): BrokerServices {

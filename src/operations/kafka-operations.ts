@@ -13,10 +13,11 @@ import { partitionsOf, requireKnown } from '../client/metadata.js'
 import { isRetriablePartitionError } from '../client/retry.js'
 import type { Clock } from '../env/time/clock.js'
 import type { ConfigResourceType } from '../metadata/config/resource.js'
-import { describeGroup, groupIds } from '../observe/inspect/groups.js'
+import { type Listing, requireComplete } from '../observe/inspect/coordinators.js'
+import { describeGroup, describeVisibleGroup, groupIdListing } from '../observe/inspect/groups.js'
 import { InspectedGroup } from '../observe/inspect/inspected-group.js'
 import { shareProgress } from '../observe/inspect/share-groups.js'
-import { transactionViews } from '../observe/inspect/transactions.js'
+import { transactionListing } from '../observe/inspect/transactions.js'
 import { ErrorCode, KafkaError } from '../protocol/errors.js'
 import type { RecordSeed } from '../record-io/values/record-seed.js'
 import { IdempotentProducer } from '../record-io/write/idempotent-producer.js'
@@ -26,7 +27,7 @@ import {
   produceRecords,
   type TrackBatch,
 } from '../record-io/write/produce-records.js'
-import { partitionModel, topicSummary } from './models.js'
+import { missingModel, partitionModel, topicSummary } from './models.js'
 import type { Operations, TopicToCreate } from './operations.js'
 
 /** Maximum time to wait for a topic to be auto-created. */
@@ -198,12 +199,20 @@ export class KafkaOperations implements Operations {
   }
 
   async groups() {
-    const ids = await this.#fromEach(groupIds)
-    return { groups: await Promise.all(ids.map((id) => describeGroup(this.brokers, id))) }
+    const listing = await this.#list(groupIdListing)
+    const gaps = [...listing.gaps]
+    const describe = (groupId: string): Promise<GroupDescription | []> =>
+      describeVisibleGroup(this.brokers, groupId).catch((error: unknown) => {
+        if (!(error instanceof KafkaError)) throw error
+        gaps.push({ groupId, error })
+        return []
+      })
+    const groups = (await Promise.all(listing.items.map(describe))).flat()
+    return { groups, ...missingModel(gaps) }
   }
 
   async group(groupId: string): Promise<GroupDescription> {
-    const group = await describeGroup(this.brokers, groupId)
+    const group = await describeVisibleGroup(this.brokers, groupId)
     if (group.state !== 'Dead') return group
     throw new KafkaError(ErrorCode.GROUP_ID_NOT_FOUND, `Group ${groupId} does not exist`)
   }
@@ -245,19 +254,27 @@ export class KafkaOperations implements Operations {
   }
 
   async transactions() {
-    return { transactions: await this.#fromEach(transactionViews) }
+    const { items, gaps } = await this.#list(transactionListing)
+    return { transactions: items, ...missingModel(gaps) }
   }
 
   fenceProducer(transactionalId: string) {
     return this.brokers.withRetries(() => this.#admin.initProducerId(transactionalId))
   }
 
-  /** Runs a query that needs every broker. Retries until a dead broker has left the metadata. */
-  #fromEach<T>(request: (brokers: ClusterClient) => Promise<T>): Promise<T> {
-    return this.brokers.withRetries(async () => {
-      await this.brokers.topics([])
-      return request(this.brokers)
-    })
+  /** Repeats an incomplete listing for the duration of a failover, and returns the last one. */
+  async #list<T>(list: (brokers: ClusterClient) => Promise<Listing<T>>): Promise<Listing<T>> {
+    let last: Listing<T> | undefined
+    try {
+      await this.brokers.withRetries(async () => {
+        await this.brokers.topics([])
+        last = await list(this.brokers)
+        requireComplete(last)
+      })
+    } catch (error) {
+      if (last === undefined) throw error
+    }
+    return last!
   }
 
   changeConfigs(

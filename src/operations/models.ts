@@ -15,6 +15,8 @@ import {
   oneOf,
   text,
 } from '../http/schema.js'
+import { gapText, type ListingGap } from '../observe/inspect/coordinators.js'
+import { ErrorCode, errorName, KafkaError } from '../protocol/errors.js'
 
 const MAX_INT32 = 2 ** 31 - 1
 
@@ -206,7 +208,25 @@ export const Group = object({
   ),
 })
 
-export const Groups = object({ groups: list(Group) })
+export const MissingPart = object(
+  { error: text('The name of the error code.'), message: text() },
+  {
+    nodeId: integer('The broker whose request has failed.'),
+    partitions: list(integer(), "The affected partitions of the coordinator's internal topic."),
+    groupId: text('A group that cannot be described.'),
+  },
+)
+const missingFields = { missing: list(MissingPart, 'Absent if the list is complete.') }
+
+export function missingModel(gaps: readonly ListingGap[]): { missing?: Of<typeof MissingPart>[] } {
+  const missing = gaps.map((gap) => {
+    const code = gap.error instanceof KafkaError ? gap.error.code : ErrorCode.UNKNOWN_SERVER_ERROR
+    return { ...gap, error: errorName(code), message: gapText(gap) }
+  })
+  return missing.length > 0 ? { missing } : {}
+}
+
+export const Groups = object({ groups: list(Group) }, missingFields)
 
 const LAG = 'The high watermark minus the offset, or 0 if no readable records remain.'
 const placeFields = { topic: text(), partition: integer() }
@@ -237,19 +257,22 @@ export const OffsetsByTopic = mapOf(
 
 export const NewOffsets = object({ offsets: OffsetsByTopic })
 
-export const Transactions = object({
-  transactions: list(
-    object({
-      transactionalId: text(),
-      state: text(),
-      producerId: integer(),
-      producerEpoch: integer(),
-      timeoutMs: integer(),
-      startedMs: integer('Milliseconds since the Unix epoch; -1 if no transaction is open.'),
-      partitions: list(Assignment),
-    }),
-  ),
-})
+export const Transactions = object(
+  {
+    transactions: list(
+      object({
+        transactionalId: text(),
+        state: text(),
+        producerId: integer(),
+        producerEpoch: integer(),
+        timeoutMs: integer(),
+        startedMs: integer('Milliseconds since the Unix epoch; -1 if no transaction is open.'),
+        partitions: list(Assignment),
+      }),
+    ),
+  },
+  missingFields,
+)
 
 export const Fencing = object({ producerId: integer(), producerEpoch: integer() })
 

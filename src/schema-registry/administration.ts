@@ -1,7 +1,7 @@
 // Helpers for the tools that change schemas: the command and the console.
-import { listGroups } from '../admin/groups.js'
+
 import type { Brokers } from '../client/brokers.js'
-import { broadcast } from '../observe/inspect/offsets.js'
+import { groupListing } from '../observe/inspect/groups.js'
 import type { SchemaReference } from './model.js'
 import { registryError } from './registry-error.js'
 
@@ -15,14 +15,10 @@ const INACTIVE_STATES = ['Empty', 'Dead']
  *
  * @throws RegistryError if such a registry is running
  */
-export async function requireNoOtherWriter({ clients }: Brokers): Promise<void> {
-  const responses = await broadcast(clients, (client) => listGroups(client))
-  const election = responses
-    .flatMap(({ groups }) => groups)
-    .find(
-      (each) =>
-        each.protocolType === ELECTION_PROTOCOL && !INACTIVE_STATES.includes(each.groupState),
-    )
+export async function requireNoOtherWriter(brokers: Brokers): Promise<void> {
+  const election = (await groupListing(brokers)).items.find(
+    (each) => each.protocolType === ELECTION_PROTOCOL && !INACTIVE_STATES.includes(each.groupState),
+  )
   if (election === undefined) return
   throw registryError(
     'OPERATION_NOT_PERMITTED',

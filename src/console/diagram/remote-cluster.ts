@@ -1,10 +1,11 @@
+import { listGroups } from '../../admin/groups.js'
 import { ifSupported } from '../../admin/if-supported.js'
 import type { Brokers } from '../../client/brokers.js'
 import { fetchMetadata } from '../../client/metadata.js'
 import type { RequestClient } from '../../client/node-client.js'
 import { systemClock } from '../../env/time/clock.js'
 import type { PartitionImage } from '../../metadata/topic.js'
-import { committedOffsets, describeGroup, groupIds } from '../../observe/inspect/groups.js'
+import { committedOffsets, describeGroup } from '../../observe/inspect/groups.js'
 import { lagsAt, offsetsAfter, type Position } from '../../observe/inspect/lag.js'
 import { partitionIndexes, partitionOffsets } from '../../observe/inspect/offsets.js'
 import { partitionName } from '../../protocol/topic-partition.js'
@@ -117,7 +118,7 @@ export class RemoteCluster {
     const entries = [...groupBy(partitions, ({ leader }) => leader)].flatMap(([leader, led]) => {
       const load = async () => {
         const client = this.context.brokers().leader(led[0]!.topic, led[0]!.partition)
-        return partitionOffsets(onlyBroker(client), partitionIndexes(led))
+        return partitionOffsets(onlyBroker(client, this.context.brokers()), partitionIndexes(led))
       }
       const found = this.#latest(
         `the offsets on broker ${leader}`,
@@ -148,10 +149,9 @@ export class RemoteCluster {
   groups(clients: readonly RequestClient[], active: ReadonlySet<string>): DiagramGroup[] {
     return clients.flatMap((client, index) => {
       const load = async () => {
-        const ids = (await groupIds({ clients: [client] })).toSorted(
-          (a, b) => Number(active.has(b)) - Number(active.has(a)),
-        )
-        const brokers = onlyBroker(client)
+        const listed = (await listGroups(client)).map(({ groupId }) => groupId).sort()
+        const ids = listed.toSorted((a, b) => Number(active.has(b)) - Number(active.has(a)))
+        const brokers = onlyBroker(client, this.context.brokers())
         const groups = await Promise.all(
           ids.slice(0, MAX_GROUPS_PER_BROKER).map((id) => remoteGroup(brokers, id)),
         )
@@ -187,10 +187,12 @@ export class RemoteCluster {
   }
 }
 
-/** Routes every request to one broker. */
-const onlyBroker = (client: RequestClient): Brokers => ({
+/** Routes every request to one broker, whose id is unknown. */
+const onlyBroker = (client: RequestClient, { clock }: Brokers): Brokers => ({
   client,
   clients: [client],
+  nodeIds: [-1],
+  clock,
   leader: () => client,
   coordinator: () => client,
   waitForGroupsLoaded: async () => {},

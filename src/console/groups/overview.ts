@@ -1,4 +1,3 @@
-import { listGroups } from '../../admin/groups.js'
 import type { Brokers } from '../../client/brokers.js'
 import { yieldToEventLoop } from '../../env/time/scheduler.js'
 import { diagnoseGroup } from '../../observe/diagnosis/checks/group-diagnosis.js'
@@ -8,8 +7,8 @@ import type { LocalStateLookup } from '../../observe/diagnosis/evidence/local-gr
 import { findingsOf } from '../../observe/diagnosis/report/diagnose.js'
 import type { Observation } from '../../observe/diagnosis/report/monitor.js'
 import type { Finding } from '../../observe/diagnosis/rules/finding.js'
-import { withGroupCoordinators } from '../../observe/inspect/coordinators.js'
-import { broadcast } from '../../observe/inspect/offsets.js'
+import type { Listing } from '../../observe/inspect/coordinators.js'
+import { groupListing } from '../../observe/inspect/groups.js'
 import { describeRows } from '../describe-rows.js'
 
 /** Maximum number of groups whose members and lag are fetched at a time. */
@@ -54,9 +53,7 @@ export async function groupsOverview(
   const { brokers, localState } = observation.evidence
   // A group with a problem is listed even if the coordinator has deleted it.
   const included = observation.diagnosis.problems.flatMap(({ groups }) => groups)
-  const { result: existing, isCoordinatorMissing } = await withGroupCoordinators(brokers, () =>
-    groupSummaries(brokers),
-  )
+  const { items: existing, gaps } = await groupSummaries(brokers)
   const deleted = [...new Set(included)]
     .filter((id) => existing.every(({ groupId }) => groupId !== id))
     .map((groupId) => ({ groupId, type: '', protocolType: '', state: 'Dead' }))
@@ -80,7 +77,7 @@ export async function groupsOverview(
       ...(finding && { finding }),
     }
   })
-  return { groups, total: listed.length, isCoordinatorMissing }
+  return { groups, total: listed.length, isCoordinatorMissing: gaps.length > 0 }
 }
 
 /** A group beyond the limit of the diagnosis gets only the findings about its own state. */
@@ -100,7 +97,7 @@ export interface TopicGroup extends Pick<GroupSummary, 'groupId' | 'type' | 'sta
   readonly lag: number | null
 }
 
-export interface TopicGroups {
+export interface TopicGroups extends Pick<GroupsOverview, 'isCoordinatorMissing'> {
   readonly groups: readonly TopicGroup[]
   /** Number of groups that were not examined because the cluster has too many. */
   readonly skipped: number
@@ -112,7 +109,8 @@ export async function groupsOfTopic(
   topic: string,
   localState?: LocalStateLookup,
 ): Promise<TopicGroups> {
-  const listed = (await groupSummaries(brokers)).filter(({ type }) => DESCRIBED.has(type))
+  const { items, gaps } = await groupSummaries(brokers)
+  const listed = items.filter(({ type }) => DESCRIBED.has(type))
   const examined = listed.slice(0, MAX_EXAMINED_GROUPS)
   const groups: TopicGroup[] = []
   for (let start = 0; start < examined.length; start += MAX_DESCRIBED_GROUPS) {
@@ -132,18 +130,15 @@ export async function groupsOfTopic(
     }
     await yieldToEventLoop()
   }
-  return { groups, skipped: listed.length - examined.length }
+  return { groups, skipped: listed.length - examined.length, isCoordinatorMissing: gaps.length > 0 }
 }
 
-async function groupSummaries({ clients }: Brokers): Promise<readonly GroupSummary[]> {
-  const responses = await broadcast(clients, (client) => listGroups(client))
-  return responses
-    .flatMap(({ groups }) =>
-      groups.map(({ groupId, groupType, groupState, protocolType }) => {
-        return { groupId, type: groupType.toLowerCase(), protocolType, state: groupState }
-      }),
-    )
-    .sort((a, b) => (a.groupId < b.groupId ? -1 : 1))
+async function groupSummaries(brokers: Brokers): Promise<Listing<GroupSummary>> {
+  const { items, gaps } = await groupListing(brokers)
+  const summaries = items.map(({ groupId, groupType, groupState, protocolType }) => {
+    return { groupId, type: groupType.toLowerCase(), protocolType, state: groupState }
+  })
+  return { items: summaries.sort((a, b) => (a.groupId < b.groupId ? -1 : 1)), gaps }
 }
 
 /** Other group types need APIs that the console does not use. */

@@ -1,6 +1,7 @@
 import type { RunningBrokers } from '../../harness/api/running-broker.js'
+import { requireComplete } from '../../observe/inspect/coordinators.js'
 import { committedOffsets } from '../../observe/inspect/groups.js'
-import { transactionViews } from '../../observe/inspect/transactions.js'
+import { transactionListing } from '../../observe/inspect/transactions.js'
 import {
   BrokerFailedError,
   type LocalBrokers,
@@ -102,7 +103,9 @@ export async function readEndState(
         received: traffic.receivedEnds.get(place),
       })
     }
-    const open = (await transactionViews(running())).filter(({ state }) => state === 'Ongoing')
+    const open = requireComplete(await transactionListing(running())).filter(
+      ({ state }) => state === 'Ongoing',
+    )
     return {
       partitions,
       inputs: [...traffic.inputs.keys()],

@@ -1,8 +1,9 @@
 import { Admin } from '../../admin/admin.js'
 import { isDeepStrictEqual } from '../../env/values.js'
 import type { ClientHistory } from '../../observe/history/client-history.js'
+import { requireResponses } from '../../observe/inspect/coordinators.js'
 import { groupIds } from '../../observe/inspect/groups.js'
-import { OPEN_STATES, transactionViews } from '../../observe/inspect/transactions.js'
+import { OPEN_STATES, transactionListing } from '../../observe/inspect/transactions.js'
 import type { RequestJournal } from '../../observe/journal.js'
 import type { LocalBrokers } from '../../observe/local-broker.js'
 import type { ShareHistory } from '../../observe/share-history.js'
@@ -277,7 +278,7 @@ export class BrokerContent {
       topics,
       groups,
       openTransactions: async () =>
-        (await transactionViews(running()))
+        requireResponses(await transactionListing(running()))
           .filter(({ state }) => OPEN_STATES.has(state))
           .map(({ transactionalId }) => transactionalId),
       removed: (group) => removedMembers.add(group),

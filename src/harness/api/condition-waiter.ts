@@ -58,6 +58,8 @@ const ELECTION_ERRORS: ReadonlySet<ErrorCode> = new Set([
   ErrorCode.NOT_LEADER_OR_FOLLOWER,
   ErrorCode.OFFSET_NOT_AVAILABLE,
   ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
+  ErrorCode.COORDINATOR_NOT_AVAILABLE,
+  ErrorCode.NOT_COORDINATOR,
 ])
 
 /** Continues a wait during a leader election. */

@@ -2,8 +2,9 @@ import type { GroupDescription } from '../../admin/views.js'
 import { OFFSETS_TOPIC } from '../../coordinator/group/offsets-topic.js'
 import { TRANSACTION_STATE_TOPIC } from '../../coordinator/transaction/transaction-config.js'
 import { type Clock, pause } from '../../env/time/clock.js'
-import { groupIds } from '../../observe/inspect/groups.js'
-import { OPEN_STATES, transactionViews } from '../../observe/inspect/transactions.js'
+import { requireComplete } from '../../observe/inspect/coordinators.js'
+import { groupIdListing, groupIds } from '../../observe/inspect/groups.js'
+import { OPEN_STATES, transactionListing } from '../../observe/inspect/transactions.js'
 import type { LocalBrokers } from '../../observe/local-broker.js'
 import type { DeliveryWatch } from '../../observe/watch/delivery-watch.js'
 import { SkippedRecordsError } from '../checks/errors.js'
@@ -187,7 +188,7 @@ export class ProcessingWaits {
       ({ groupId, state }) => state === 'expected' || (state === 'overdue' && isEmpty(groupId)),
     )
     const rejoining = [...new Set(awaited.map(({ groupId }) => groupId))]
-    const transactions = await transactionViews(running())
+    const transactions = requireComplete(await transactionListing(running()))
     const absent = groups.filter(isEmpty)
     const reasons = [
       ...rejoining.map((id) => `a member of group ${id} has not rejoined since the reset`),
@@ -243,7 +244,7 @@ export class ProcessingWaits {
     for (const name of [OFFSETS_TOPIC, TRANSACTION_STATE_TOPIC]) topic(name).requireLeaders()
     await running().waitForGroupsLoaded()
     const active: Progress[] = []
-    for (const groupId of await groupIds(running())) {
+    for (const groupId of requireComplete(await groupIdListing(running()))) {
       const view = this.options.group(groupId)
       const group = await view.describe()
       // An admin client commits in the same way, so such a group counts only if the caller names it.

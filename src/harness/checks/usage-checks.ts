@@ -1,7 +1,7 @@
 import type { Logger } from '../../env/logger.js'
 import { isHttpSelector, selectsRegistryPath } from '../../observe/http-selector.js'
 import { describeGroup } from '../../observe/inspect/groups.js'
-import { transactionViews } from '../../observe/inspect/transactions.js'
+import { transactionListing } from '../../observe/inspect/transactions.js'
 import type { JournalFilter } from '../../observe/journal-entry.js'
 import type { LocalBrokers } from '../../observe/local-broker.js'
 import { ApiKey } from '../../protocol/api-keys.js'
@@ -131,11 +131,8 @@ export class UsageChecks {
 
   /** Only warns, because Kafka also fences an unused id. */
   async transactionalId(id: string): Promise<void> {
-    const known = await transactionViews(this.running()).catch((error) => {
-      // The coordinator may still be loading.
-      if (!(error instanceof KafkaError)) throw error
-    })
-    if (known?.every(({ transactionalId }) => transactionalId !== id)) {
+    const { items, gaps } = await transactionListing(this.running())
+    if (gaps.length === 0 && items.every(({ transactionalId }) => transactionalId !== id)) {
       this.warn(`No producer was fenced: transactional id ${id} does not exist`)
     }
   }

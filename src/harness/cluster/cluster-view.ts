@@ -41,6 +41,14 @@ export class ClusterView implements LocalBrokers {
     return this.options.reachable().map(({ client }) => client)
   }
 
+  get nodeIds(): readonly number[] {
+    return this.options.reachable().map(({ server }) => server.nodeId)
+  }
+
+  get clock(): Clock {
+    return this.options.clock
+  }
+
   get services(): BrokerServices {
     return this.#first.services
   }

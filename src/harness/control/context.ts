@@ -1,8 +1,10 @@
 import type { Admin } from '../../admin/admin.js'
+import type { TransactionView } from '../../admin/views.js'
 import type { Logger } from '../../env/logger.js'
 import type { HttpHandler } from '../../env/net/http.js'
 import type { HttpError } from '../../http/http-error.js'
 import type { TestReport } from '../../observe/diagnosis/report/test-report.js'
+import type { Listing } from '../../observe/inspect/coordinators.js'
 import type { ShareDeliveries } from '../../observe/inspect/share-deliveries.js'
 import type { RequestJournal } from '../../observe/journal.js'
 import type { LocalBrokers } from '../../observe/local-broker.js'
@@ -37,6 +39,11 @@ export interface ControlContext {
     /** @throws UndoError */
     undo(): Promise<RestoreResult>
     restore(snapshot: BrokerSnapshot): Promise<RestoreResult>
+  }
+  /** Like the broker's methods, but they also return what is missing. */
+  readonly listings: {
+    groups(): Promise<Listing<string>>
+    transactions(): Promise<Listing<TransactionView>>
   }
   /** The retained requests. Unlike the broker's journal, it never reports evictions as errors. */
   readonly journal: RequestJournal

@@ -1,6 +1,6 @@
 import { ConfigResourceType } from '../../metadata/config/resource.js'
 import type { TopicImage } from '../../metadata/topic.js'
-import { groupIds } from '../../observe/inspect/groups.js'
+import { groupIdListing, groupIds } from '../../observe/inspect/groups.js'
 import type { LocalBrokers } from '../../observe/local-broker.js'
 import { LazyRegistry } from '../../schema-registry/lazy-registry.js'
 import type { SchemaRegistry } from '../../schema-registry/registry.js'
@@ -83,7 +83,9 @@ export class SeedComparison {
   async #withMissingGroups(seeded: readonly string[]): Promise<readonly SeedDifference[]> {
     if (seeded.length === 0) return this.#atStart
     await this.running().waitForGroupsLoaded()
-    const existing = new Set(await groupIds(this.running()))
+    const { items, gaps } = await groupIdListing(this.running())
+    if (gaps.length > 0) return this.#atStart
+    const existing = new Set(items)
     const gone = seeded.filter((name) => !existing.has(name))
     const text = 'has expired or was deleted, and the next start seeds it again'
     return [

@@ -1,37 +1,135 @@
-import { listGroups } from '../../admin/groups.js'
-import type { Brokers } from '../../client/brokers.js'
-import { LATEST } from '../../client/list-offsets.js'
-import { fetchMetadata } from '../../client/metadata.js'
-import { OFFSETS_TOPIC } from '../../coordinator/group/offsets-topic.js'
-import { ErrorCode } from '../../protocol/errors.js'
-import { partitionName } from '../../protocol/topic-partition.js'
-import { broadcast, offsetsAt } from './offsets.js'
+// Lists groups or transactions across their coordinators, and records what the result lacks.
 
-/** Returns whether a partition of a coordinator's internal topic has no leader that is ready. */
-export async function lacksCoordinator(brokers: Brokers, topic: string): Promise<boolean> {
-  const { topics } = await fetchMetadata(brokers, [topic])
-  const partitions = topics[0]!.partitions.map(({ partitionIndex }) => partitionIndex)
-  if (partitions.length === 0) return false
-  // Only these brokers are queried for their groups and transactions.
-  const led = await offsetsAt({ clients: brokers.clients }, new Map([[topic, partitions]]), LATEST)
-  return partitions.some((each) => led.get(partitionName({ topic, partition: each })) === undefined)
+import type { Brokers } from '../../client/brokers.js'
+import { fetchMetadata } from '../../client/metadata.js'
+import type { RequestClient } from '../../client/node-client.js'
+import { hasCode, isRetriable } from '../../client/retry.js'
+import { pause } from '../../env/time/clock.js'
+import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import { counted, listed } from '../../util/format.js'
+
+/** Maximum time in ms to wait for a coordinator that is loading or moving. */
+const LOAD_TIMEOUT_MS = 5000
+const LOAD_POLL_MS = 20
+const MAX_REASONS = 4
+
+/** A part that a listing lacks. */
+export interface ListingGap {
+  /** LEADER_NOT_AVAILABLE if no broker was queried for this part. */
+  readonly error: Error
+  /** The broker whose request has failed. */
+  readonly nodeId?: number
+  /** The affected partitions of the coordinator's internal topic, if they are known. */
+  readonly partitions?: readonly number[]
+  /** A listed group that cannot be described. */
+  readonly groupId?: string
 }
 
-/** Runs a query, and reports whether a group coordinator was unavailable or loading before or after it. */
-export async function withGroupCoordinators<T>(
+export interface Listing<T> {
+  readonly items: readonly T[]
+  /** Empty if the listing is complete. */
+  readonly gaps: readonly ListingGap[]
+}
+
+/** Lists the items of one broker. @throws KafkaError for any error code in a response */
+type CoordinatorQuery<T> = (client: RequestClient) => Promise<readonly T[]>
+
+/**
+ * Queries every broker, and waits briefly for a coordinator that is loading or moving.
+ *
+ * @param topic the internal topic of the coordinators
+ * @throws the first error if all brokers fail, and a retry cannot help
+ */
+export async function listFromCoordinators<T>(
   brokers: Brokers,
-  query: () => Promise<T>,
-): Promise<{ readonly result: T; readonly isCoordinatorMissing: boolean }> {
-  const wasMissing =
-    (await lacksCoordinator(brokers, OFFSETS_TOPIC)) || (await isLoadingGroups(brokers))
-  const result = await query()
-  return {
-    result,
-    isCoordinatorMissing: wasMissing || (await lacksCoordinator(brokers, OFFSETS_TOPIC)),
+  topic: string,
+  query: CoordinatorQuery<T>,
+): Promise<Listing<T>> {
+  const { clock } = brokers
+  const deadlineMs = clock.monotonicMs() + LOAD_TIMEOUT_MS
+  for (;;) {
+    const listing = await listOnce(brokers, topic, query)
+    const isSettled = !listing.gaps.some(({ error }) => isLoadingOrMoving(error))
+    if (isSettled || clock.monotonicMs() >= deadlineMs) return listing
+    await pause(clock, LOAD_POLL_MS)
   }
 }
 
-async function isLoadingGroups({ clients }: Brokers): Promise<boolean> {
-  const responses = await broadcast(clients, (client) => listGroups(client))
-  return responses.some(({ errorCode }) => errorCode === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS)
+export const isLoadingOrMoving = (error: unknown): boolean =>
+  hasCode(error, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, ErrorCode.NOT_COORDINATOR)
+
+async function listOnce<T>(
+  brokers: Brokers,
+  topic: string,
+  query: CoordinatorQuery<T>,
+): Promise<Listing<T>> {
+  const before = await leadersOf(brokers, topic)
+  const { clients, nodeIds } = brokers
+  const outcomes = await Promise.allSettled(clients.map(query))
+  const failures = outcomes.flatMap((each, i) =>
+    each.status === 'rejected' ? { nodeId: nodeIds[i]!, error: each.reason as Error } : [],
+  )
+  const [first] = failures
+  if (first && failures.length === clients.length && !isRetriable(first.error)) throw first.error
+
+  const leaders = await leadersOf(brokers, topic)
+  const partitionsWhere = (isAffected: (leader: number, partition: number) => boolean): number[] =>
+    (leaders ?? []).flatMap((leader, partition) => (isAffected(leader, partition) ? partition : []))
+  const gaps: ListingGap[] = []
+  for (const { nodeId, error } of failures.toSorted((a, b) => a.nodeId - b.nodeId)) {
+    const partitions = partitionsWhere((leader) => leader === nodeId)
+    const coordinatesNothing = leaders !== undefined && partitions.length === 0
+    if (coordinatesNothing && hasCode(error, ErrorCode.BROKER_NOT_AVAILABLE)) continue
+    gaps.push({ nodeId, error, ...(leaders && { partitions }) })
+  }
+  const offline = partitionsWhere((leader) => !nodeIds.includes(leader))
+  const isElsewhere = brokers.isLocalOnly && offline.some((each) => leaders![each]! >= 0)
+  const problem = isElsewhere ? 'has no leader in this process' : 'has no reachable leader'
+  if (offline.length > 0) gaps.push(gapIn(topic, offline, ErrorCode.LEADER_NOT_AVAILABLE, problem))
+  // Neither the old nor the new leader may have listed such a partition.
+  const moved = partitionsWhere((leader, partition) => leader !== (before?.[partition] ?? leader))
+  if (moved.length > 0)
+    gaps.push(gapIn(topic, moved, ErrorCode.NOT_COORDINATOR, 'has changed its leader'))
+  return {
+    items: outcomes.flatMap((each) => (each.status === 'fulfilled' ? each.value : [])),
+    gaps,
+  }
 }
+
+/** Returns the leader of each partition, or undefined if they are unknown, as without the Describe permission. */
+async function leadersOf(brokers: Brokers, topic: string): Promise<readonly number[] | undefined> {
+  const { errorCode, partitions } = (await fetchMetadata(brokers, [topic])).topics[0]!
+  if (errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return []
+  if (partitions.length === 0) return undefined
+  const inOrder = partitions.toSorted((a, b) => a.partitionIndex - b.partitionIndex)
+  return inOrder.map(({ leaderId }) => leaderId)
+}
+
+function gapIn(topic: string, partitions: number[], code: ErrorCode, problem: string): ListingGap {
+  const others = partitions.length - 1
+  const more = others === 0 ? '' : `, like ${counted(others, 'other partition')}`
+  return { partitions, error: new KafkaError(code, `${topic}-${partitions[0]} ${problem}${more}`) }
+}
+
+/** Returns the items of a complete listing. @throws the error of its first gap */
+export function requireComplete<T>({ items, gaps }: Listing<T>): readonly T[] {
+  if (gaps.length > 0) throw gaps[0]!.error
+  return items
+}
+
+/** Like {@link requireComplete}, but accepts the absence of coordinators that are down or in another process. */
+export function requireResponses<T>({ items, gaps }: Listing<T>): readonly T[] {
+  const failures = gaps.filter(({ error }) => !hasCode(error, ErrorCode.LEADER_NOT_AVAILABLE))
+  return requireComplete({ items, gaps: failures })
+}
+
+/** Describes a gap. An error code alone names neither its broker nor its group. */
+export function gapText({ error, nodeId, groupId }: ListingGap): string {
+  if (groupId !== undefined) return `group ${groupId} cannot be described (${error.message})`
+  if (nodeId === undefined || hasCode(error, ErrorCode.BROKER_NOT_AVAILABLE)) return error.message
+  return `the request to broker ${nodeId} failed (${error.message})`
+}
+
+/** @param subject `groups` or `transactions` */
+export const incompleteText = (subject: string, reasons: readonly string[]): string =>
+  `list of ${subject} is incomplete: ${listed(reasons, MAX_REASONS)}`

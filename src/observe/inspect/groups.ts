@@ -2,6 +2,7 @@ import {
   type DescribedClassicGroup,
   type DescribedConsumerGroup,
   describeConsumerGroup,
+  type ListedGroup,
   listGroups,
 } from '../../admin/groups.js'
 import type {
@@ -11,12 +12,17 @@ import type {
   GroupState,
 } from '../../admin/views.js'
 import type { Brokers } from '../../client/brokers.js'
+import type { RequestClient } from '../../client/node-client.js'
+import { hasCode } from '../../client/retry.js'
+import { OFFSETS_TOPIC } from '../../coordinator/group/offsets-topic.js'
 import { decode } from '../../protocol/codec/index.js'
 import { decodeSubscribedTopics } from '../../protocol/consumer-protocol.js'
 import { ErrorCode, KafkaError, requireNone } from '../../protocol/errors.js'
 import { ConsumerProtocolAssignment } from '../../protocol/schema/consumer-protocol.js'
+import type { ListGroupsRequest } from '../../protocol/schema/list-groups.js'
 import { OffsetFetchRequest, OffsetFetchResponse } from '../../protocol/schema/offset-fetch.js'
 import { byTopicPartition } from '../../protocol/topic-partition.js'
+import { type Listing, listFromCoordinators, requireResponses } from './coordinators.js'
 import { describeShareGroup } from './share-groups.js'
 import { describeStreamsGroup } from './streams-groups.js'
 
@@ -38,15 +44,27 @@ export async function committedOffsets(
   if (isAbsent(errorCode)) return []
   requireNone(errorCode)
   const offsets = topics.flatMap(({ name: topic, partitions }) =>
-    partitions.map(({ partitionIndex: partition, committedOffset, metadata }) => {
+    partitions.map(({ partitionIndex: partition, committedOffset, metadata, errorCode }) => {
+      requireNone(errorCode)
       return { topic, partition, offset: Number(committedOffset), metadata }
     }),
   )
   return offsets.sort(byTopicPartition)
 }
 
-/** Describes a group of any type. */
-export async function describeGroup(brokers: Brokers, groupId: string): Promise<GroupDescription> {
+/** Like {@link describeVisibleGroup}, but a group whose topics the user may not describe appears as Dead. */
+export function describeGroup(brokers: Brokers, groupId: string): Promise<GroupDescription> {
+  return describeVisibleGroup(brokers, groupId).catch((error: unknown) => {
+    if (!hasCode(error, ErrorCode.TOPIC_AUTHORIZATION_FAILED)) throw error
+    return { groupId, type: 'unknown', state: 'Dead', members: [] }
+  })
+}
+
+/** Describes a group of any type. A missing group is Dead. @throws KafkaError */
+export async function describeVisibleGroup(
+  brokers: Brokers,
+  groupId: string,
+): Promise<GroupDescription> {
   const client = brokers.coordinator('group', groupId)
   const found = await describeConsumerGroup(client, groupId)
   if ('consumer' in found) return consumerView(groupId, found.consumer)
@@ -90,12 +108,26 @@ function classicView(groupId: string, group: DescribedClassicGroup): GroupDescri
   }
 }
 
-/** Returns the ids of all groups, sorted. */
-export async function groupIds({ clients }: Pick<Brokers, 'clients'>): Promise<readonly string[]> {
-  const responses = await Promise.all(clients.map((each) => listGroups(each)))
-  const ids = responses.flatMap(({ groups }) => groups.map(({ groupId }) => groupId))
+/** Lists the groups of all coordinators, in the order of the responses. */
+export async function groupListing(
+  brokers: Brokers,
+  filters?: Partial<ListGroupsRequest>,
+): Promise<Listing<ListedGroup>> {
+  const query = (client: RequestClient) => listGroups(client, filters)
+  const { items, gaps } = await listFromCoordinators(brokers, OFFSETS_TOPIC, query)
   // A deposed coordinator still lists its groups until it receives the new metadata.
-  return [...new Set(ids)].sort()
+  return { items: [...new Map(items.map((each) => [each.groupId, each])).values()], gaps }
+}
+
+/** Lists the ids of all groups, sorted. */
+export async function groupIdListing(brokers: Brokers): Promise<Listing<string>> {
+  const { items, gaps } = await groupListing(brokers)
+  return { items: items.map(({ groupId }) => groupId).sort(), gaps }
+}
+
+/** Returns the sorted ids of the groups whose coordinator is running. @throws KafkaError if one fails */
+export async function groupIds(brokers: Brokers): Promise<readonly string[]> {
+  return requireResponses(await groupIdListing(brokers))
 }
 
 type ClassicMember = DescribedClassicGroup['members'][number]
@@ -126,9 +158,6 @@ function assignmentIn(bytes: Buffer): GroupMemberView['assignment'] {
   return assignedPartitions.map(({ topic, partitions }) => ({ topic, partitions }))
 }
 
-function isAbsent(code: number): boolean {
-  const { GROUP_ID_NOT_FOUND, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR } = ErrorCode
-  return (
-    code === GROUP_ID_NOT_FOUND || code === COORDINATOR_NOT_AVAILABLE || code === NOT_COORDINATOR
-  )
-}
+/** A broker in this process responds with NOT_COORDINATOR until the offsets topic exists. */
+const isAbsent = (code: number): boolean =>
+  code === ErrorCode.GROUP_ID_NOT_FOUND || code === ErrorCode.NOT_COORDINATOR

@@ -1,3 +1,4 @@
+import { requireNoneOrAbsent } from '../../admin/groups.js'
 import { ifSupported } from '../../admin/if-supported.js'
 import type { GroupDescription, GroupProgress, GroupReport, GroupState } from '../../admin/views.js'
 import type { Brokers } from '../../client/brokers.js'
@@ -29,6 +30,7 @@ export async function describeShareGroup(
     client.send(ShareGroupDescribeRequest, ShareGroupDescribeResponse, DESCRIBE_VERSION, request),
   )
   const group = response?.groups[0]
+  requireNoneOrAbsent(group)
   if (group === undefined || group.errorCode !== ErrorCode.NONE) return undefined
   return {
     groupId,

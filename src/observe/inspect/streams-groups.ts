@@ -1,3 +1,4 @@
+import { requireNoneOrAbsent } from '../../admin/groups.js'
 import { ifSupported } from '../../admin/if-supported.js'
 import type { GroupDescription, GroupMemberView, GroupState } from '../../admin/views.js'
 import type { Brokers } from '../../client/brokers.js'
@@ -23,6 +24,7 @@ export async function describeStreamsGroup(
     client.send(StreamsGroupDescribeRequest, StreamsGroupDescribeResponse, 0, request),
   )
   const group = response?.groups[0]
+  requireNoneOrAbsent(group)
   if (group === undefined || group.errorCode !== ErrorCode.NONE) return undefined
   const sources = sourcesOf(group)
   const subscription = [...new Set([...sources.values()].flat())]

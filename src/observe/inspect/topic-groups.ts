@@ -5,10 +5,8 @@ import type { Brokers } from '../../client/brokers.js'
 import { yieldToEventLoop } from '../../env/time/scheduler.js'
 import type { TopicPartition } from '../../protocol/topic-partition.js'
 import { counted } from '../../util/format.js'
-import { withGroupCoordinators } from './coordinators.js'
 import { type KnownOffset, topicsOfMember } from './group-rows.js'
-import { committedOffsets, describeGroup, groupIds } from './groups.js'
-import { broadcast } from './offsets.js'
+import { committedOffsets, describeGroup, groupIdListing } from './groups.js'
 import { startedShareOffsets } from './share-groups.js'
 
 /** The number of groups that are queried concurrently, before yielding to the event loop. */
@@ -64,10 +62,9 @@ export class TopicGroups {
   static async load(brokers: Brokers, topics: readonly string[]): Promise<TopicGroups> {
     const groups = new TopicGroups(topics)
     try {
-      const { isCoordinatorMissing } = await withGroupCoordinators(brokers, () =>
-        groups.#addAll(brokers),
-      )
-      if (isCoordinatorMissing) groups.#warn('a group coordinator is unavailable')
+      const { items, gaps } = await groupIdListing(brokers)
+      if (gaps.length > 0) groups.#warn('a group coordinator is unavailable')
+      await groups.#addAll(brokers, items)
     } catch (error) {
       groups.#warn((error as Error).message)
     }
@@ -94,9 +91,7 @@ export class TopicGroups {
     return ids
   }
 
-  async #addAll(brokers: Brokers): Promise<void> {
-    const listed = await broadcast(brokers.clients, (client) => groupIds({ clients: [client] }))
-    const all = [...new Set(listed.flat())].sort()
+  async #addAll(brokers: Brokers, all: readonly string[]): Promise<void> {
     const ids = all.slice(0, MAX_EXAMINED_GROUPS)
     if (ids.length < all.length) {
       this.#warn(`only the first ${ids.length} of ${all.length} groups were examined`)

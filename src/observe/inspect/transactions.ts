@@ -1,8 +1,9 @@
 import type { TransactionView } from '../../admin/views.js'
 import type { Brokers } from '../../client/brokers.js'
 import type { RequestClient } from '../../client/node-client.js'
-import { type Clock, pause } from '../../env/time/clock.js'
-import { ErrorCode } from '../../protocol/errors.js'
+import { TRANSACTION_STATE_TOPIC } from '../../coordinator/transaction/transaction-config.js'
+import { type Clock, pause, withTimeout } from '../../env/time/clock.js'
+import { ErrorCode, KafkaError, requireNone } from '../../protocol/errors.js'
 import {
   DescribeTransactionsRequest,
   DescribeTransactionsResponse,
@@ -11,6 +12,7 @@ import {
   ListTransactionsRequest,
   ListTransactionsResponse,
 } from '../../protocol/schema/list-transactions.js'
+import { isLoadingOrMoving, type Listing, listFromCoordinators } from './coordinators.js'
 
 /** States of a transaction that has not completed. */
 export const OPEN_STATES: ReadonlySet<string> = new Set([
@@ -19,19 +21,23 @@ export const OPEN_STATES: ReadonlySet<string> = new Set([
   'PrepareAbort',
 ])
 
-/** Returns the state of all transactional ids, sorted by id. */
-export async function transactionViews({
-  clients,
-}: Pick<Brokers, 'clients'>): Promise<readonly TransactionView[]> {
-  const views = await Promise.all(clients.map(coordinatedBy))
-  return views.flat().sort((a, b) => (a.transactionalId < b.transactionalId ? -1 : 1))
+/** Lists the state of all transactional ids, sorted by id. */
+export async function transactionListing(brokers: Brokers): Promise<Listing<TransactionView>> {
+  const { items, gaps } = await listFromCoordinators(
+    brokers,
+    TRANSACTION_STATE_TOPIC,
+    coordinatedBy,
+  )
+  return { items: items.toSorted((a, b) => (a.transactionalId < b.transactionalId ? -1 : 1)), gaps }
 }
 
-async function coordinatedBy(client: RequestClient): Promise<readonly TransactionView[]> {
+/** Returns the state of one broker's transactional ids. @throws KafkaError */
+export async function coordinatedBy(client: RequestClient): Promise<readonly TransactionView[]> {
   const listed = await client.send(ListTransactionsRequest, ListTransactionsResponse, 0, {
     stateFilters: [],
     producerIdFilters: [],
   })
+  requireNone(listed.errorCode)
   const transactionalIds = listed.transactionStates.map((each) => each.transactionalId).sort()
   if (transactionalIds.length === 0) return []
   const { transactionStates } = await client.send(
@@ -40,17 +46,20 @@ async function coordinatedBy(client: RequestClient): Promise<readonly Transactio
     0,
     { transactionalIds },
   )
-  return transactionStates
-    .filter(({ errorCode }) => errorCode === ErrorCode.NONE)
-    .map((each) => ({
-      transactionalId: each.transactionalId,
-      state: each.transactionState,
-      producerId: each.producerId,
-      producerEpoch: each.producerEpoch,
-      timeoutMs: each.transactionTimeoutMs,
-      startedMs: each.transactionStartTimeMs,
-      partitions: each.topics.map(({ topic, partitions }) => ({ topic, partitions })),
-    }))
+  // An id can expire between the two requests.
+  const existing = transactionStates.filter(
+    ({ errorCode }) => errorCode !== ErrorCode.TRANSACTIONAL_ID_NOT_FOUND,
+  )
+  for (const { errorCode } of existing) requireNone(errorCode)
+  return existing.map((each) => ({
+    transactionalId: each.transactionalId,
+    state: each.transactionState,
+    producerId: each.producerId,
+    producerEpoch: each.producerEpoch,
+    timeoutMs: each.transactionTimeoutMs,
+    startedMs: each.transactionStartTimeMs,
+    partitions: each.topics.map(({ topic, partitions }) => ({ topic, partitions })),
+  }))
 }
 
 /** States in which the client has its EndTxn response but markers are still being written. */
@@ -70,13 +79,27 @@ export async function waitForMarkers(
   clock: Clock,
 ): Promise<void> {
   const deadlineMs = clock.monotonicMs() + MARKER_TIMEOUT_MS
-  while (clock.monotonicMs() < deadlineMs) {
-    const views = await transactionViews(brokers())
-    const isOpen = views.some(
+  const poll = async (): Promise<void> => {
+    while (clock.monotonicMs() < deadlineMs) {
+      const pending = await Promise.all(
+        brokers().clients.map((each) => mayWriteMarkers(each, topics)),
+      )
+      if (!pending.includes(true)) return
+      await pause(clock, MARKER_POLL_MS)
+    }
+  }
+  await withTimeout(clock, MARKER_TIMEOUT_MS, poll(), () => {})
+}
+
+/** The transactions of an unavailable coordinator count as open, so there is nothing to wait for. */
+async function mayWriteMarkers(client: RequestClient, topics: readonly string[]): Promise<boolean> {
+  try {
+    return (await coordinatedBy(client)).some(
       ({ state, partitions }) =>
         ENDING_STATES.has(state) && partitions.some(({ topic }) => topics.includes(topic)),
     )
-    if (!isOpen) return
-    await pause(clock, MARKER_POLL_MS)
+  } catch (error) {
+    if (!(error instanceof KafkaError)) throw error
+    return isLoadingOrMoving(error)
   }
 }

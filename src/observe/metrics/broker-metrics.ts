@@ -4,8 +4,9 @@ import { cpuSeconds, memoryInUse } from '../../env/net/host.js'
 import type { Clock } from '../../env/time/clock.js'
 import { EventLoopDelay } from '../../env/time/event-loop-delay.js'
 import { NO_LEADER } from '../../metadata/topic.js'
+import { KafkaError } from '../../protocol/errors.js'
 import type { Log } from '../../storage/log/log.js'
-import { transactionViews } from '../inspect/transactions.js'
+import { coordinatedBy } from '../inspect/transactions.js'
 import type { LocalBroker } from '../local-broker.js'
 import { groupMetrics } from './group-metrics.js'
 import { type Labels, PrometheusText } from './prometheus-text.js'
@@ -70,9 +71,18 @@ export class BrokerMetrics {
     text.gauge('kafka_server_kafkaserver_brokerstate', 'Broker state (3: running)', RUNNING)
     this.#logs(text)
     this.#controller(text)
-    await this.#groups(text)
+    const hasGroups = await succeeds(this.#groups(text))
     shareMetrics(text, this.running().services)
-    await this.#transactions(text)
+    const hasTransactions = await succeeds(this.#transactions(text))
+    text.metric(
+      'samsa_coordinator_available',
+      'gauge',
+      '0 while a coordinator is loading or failing, and its counts are omitted',
+      [
+        [{ coordinator: 'group' }, Number(hasGroups)],
+        [{ coordinator: 'transaction' }, Number(hasTransactions)],
+      ],
+    )
     clientMetrics(text, this.running().services.telemetry.pushed.all())
     this.loopDelay.watch()
     processMetrics(text, this.loopDelay)
@@ -231,13 +241,12 @@ export class BrokerMetrics {
   }
 
   async #groups(text: PrometheusText): Promise<void> {
-    const { groups } = await listGroups(this.running().client)
-    groupMetrics(text, groups)
+    groupMetrics(text, await listGroups(this.running().client))
   }
 
   async #transactions(text: PrometheusText): Promise<void> {
     const counts = new Map<string, number>()
-    for (const { state } of await transactionViews(this.running())) {
+    for (const { state } of await coordinatedBy(this.running().client)) {
       counts.set(state, (counts.get(state) ?? 0) + 1)
     }
     text.metric(
@@ -246,6 +255,17 @@ export class BrokerMetrics {
       'Transactional ids by state',
       [...counts].map(([state, count]) => [{ state }, count] as const),
     )
+  }
+}
+
+/** Returns false if a query gets an error response. */
+async function succeeds(query: Promise<void>): Promise<boolean> {
+  try {
+    await query
+    return true
+  } catch (error) {
+    if (error instanceof KafkaError) return false
+    throw error
   }
 }
 

@@ -1,4 +1,4 @@
-import type { ListGroupsResponse } from '../../protocol/schema/list-groups.js'
+import type { ListedGroup } from '../../admin/groups.js'
 import type { PrometheusText } from './prometheus-text.js'
 
 const CLASSIC_STATES = ['PreparingRebalance', 'CompletingRebalance', 'Stable', 'Dead', 'Empty']
@@ -11,7 +11,7 @@ const STATES = {
 const PREFIX = 'kafka_server_group_coordinator_metrics'
 
 /** Adds group counts by type and state. */
-export function groupMetrics(text: PrometheusText, groups: ListGroupsResponse['groups']): void {
+export function groupMetrics(text: PrometheusText, groups: readonly ListedGroup[]): void {
   const ofType = (type: string) => groups.filter(({ groupType }) => groupType === type)
   const classic = ofType('classic')
   const name = (metric: string) => `kafka_coordinator_group_groupmetadatamanager_${metric}`

@@ -1,5 +1,6 @@
 import type { CommandForm } from '../../context/command.js'
 import { cell, partitionsText, table, timeText } from '../../terminal/table.js'
+import { warnIfIncomplete } from '../common/incomplete-listing.js'
 
 export const transactionCommands: readonly CommandForm[] = [
   {
@@ -7,6 +8,7 @@ export const transactionCommands: readonly CommandForm[] = [
     help: 'List transactional IDs and their transactions',
     run: async (call) => {
       const json = await (await call.operations()).transactions()
+      await warnIfIncomplete(call, 'transactions', json.missing)
       const rows = json.transactions.map((each) => [
         each.transactionalId,
         each.state,

@@ -24,6 +24,7 @@ import { isUnsignedInteger, parseKeyValue, UsageError } from '../../parsing/usag
 import { listOf, parsePosition, resemblesTimestamp } from '../../parsing/values.js'
 import { cell, partitionsText, table, tableWithNotes, timeText } from '../../terminal/table.js'
 import { notifyRepeated } from '../common/common-options.js'
+import { warnIfIncomplete } from '../common/incomplete-listing.js'
 import { type GivenOffsets, outsideOffsetWarnings } from './outside-offsets.js'
 
 const MAX_LISTED = 3
@@ -120,6 +121,7 @@ export const groupCommands: readonly CommandForm[] = [
 
 async function listGroups(call: CommandContext): Promise<CommandOutput> {
   const json = await (await call.operations()).groups()
+  await warnIfIncomplete(call, 'groups', json.missing)
   const names = ['GROUP', 'TYPE', 'STATE', 'MEMBERS']
   const rowOf = (g: Of<typeof Group>) => [g.groupId, g.type, g.state, g.members.length]
   const lines = table(names, json.groups.map(rowOf))

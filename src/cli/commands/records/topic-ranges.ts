@@ -13,7 +13,6 @@ import { testedRange } from '../../../client/consumer/time-range.js'
 import { TopicReader, type TopicReaderOptions } from '../../../client/consumer/topic-reader.js'
 import { EARLIEST, LATEST, type Offsets, offsetIn } from '../../../client/list-offsets.js'
 import { waitForMarkers } from '../../../observe/inspect/transactions.js'
-import { KafkaError } from '../../../protocol/errors.js'
 import { partitionName } from '../../../protocol/topic-partition.js'
 import { withAdvice } from '../../../util/error-message.js'
 import { listed } from '../../../util/format.js'
@@ -193,12 +192,7 @@ async function readableEnds(reader: TopicReader, highWatermarks: Offsets): Promi
   if (isolation === 'read_uncommitted') return highWatermarks
   const stable = await reader.offsetsAt(LATEST, isolation)
   if ([...stable].every(([name, offset]) => offset >= highWatermarks.get(name)!)) return stable
-  try {
-    await waitForMarkers(() => brokers, [topic], brokers.clock)
-  } catch (error) {
-    // A coordinator is unavailable, so its transactions count as open.
-    if (!(error instanceof KafkaError)) throw error
-  }
+  await waitForMarkers(() => brokers, [topic], brokers.clock)
   return reader.offsetsAt(LATEST, isolation)
 }
 

@@ -10,13 +10,13 @@ import { describeCluster } from '../../../client/describe-cluster.js'
 import type { RequestClient } from '../../../client/node-client.js'
 import { ConfigResourceType } from '../../../metadata/config/resource.js'
 import { requireTopicName } from '../../../metadata/topic-name.js'
-import { groupIds } from '../../../observe/inspect/groups.js'
 import { ErrorCode, requireNone } from '../../../protocol/errors.js'
 import { textsInHashOrder } from '../../../protocol/java/hash.js'
 import {
   ListConfigResourcesRequest,
   ListConfigResourcesResponse,
 } from '../../../protocol/schema/list-config-resources.js'
+import { listAllGroups } from '../groups/list-groups.js'
 import { ToolError } from '../options.js'
 import type { ToolCall } from '../tool.js'
 import type { ConfigChanges, Entity } from './entity.js'
@@ -92,7 +92,8 @@ async function namesOf(call: ToolCall, type: string): Promise<readonly string[]>
   )
   const isGroup = type === 'groups'
   if (!isGroup || errorCode !== ErrorCode.CLUSTER_AUTHORIZATION_FAILED) requireNone(errorCode)
-  const groups = isGroup ? textsInHashOrder(await groupIds(brokers)) : []
+  const listed = isGroup ? await listAllGroups(call, brokers) : []
+  const groups = textsInHashOrder(listed.map(({ groupId }) => groupId).sort())
   return [...new Set([...groups, ...configResources.map(({ resourceName }) => resourceName)])]
 }
 

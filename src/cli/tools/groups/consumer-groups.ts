@@ -1,7 +1,7 @@
-import { listGroups } from '../../../admin/groups.js'
+import type { ListedGroup } from '../../../admin/groups.js'
 import type { ClusterClient } from '../../../client/cluster-client.js'
 import { partitionsIn } from '../../../client/metadata.js'
-import { ErrorCode, KafkaError, requireNone } from '../../../protocol/errors.js'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
 import {
   bucketsOfGrownMap,
   inHashOrder,
@@ -30,6 +30,7 @@ import {
 import { type Tool, type ToolCall, warnUnused } from '../tool.js'
 import { describeGroups } from './describe.js'
 import { GroupCommandError } from './group.js'
+import { listAllGroups } from './list-groups.js'
 import { parseTopics, resetOffsets, SCENARIOS } from './reset-offsets.js'
 
 const DELETE_GROUPS_VERSION = 2
@@ -100,7 +101,7 @@ export const consumerGroupsTool: Tool = {
       if (action === 'list') return await list(call, brokers)
       if (action === 'delete-offsets') return await deleteOffsets(call, brokers)
       const ids = options.has('all-groups')
-        ? (await listConsumerGroups(brokers)).map(({ groupId }) => groupId)
+        ? (await listConsumerGroups(call, brokers)).map(({ groupId }) => groupId)
         : options.values('group')
       const run = { describe: describeGroups, delete: deleteGroups, 'reset-offsets': resetOffsets }
       await run[action](call, brokers, ids)
@@ -166,29 +167,27 @@ function validateRegex(regex: string): string {
 }
 
 /** Lists the classic and consumer groups of consumers, in the order of Kafka's output. */
-function listConsumerGroups(
+async function listConsumerGroups(
+  call: ToolCall,
   brokers: ClusterClient,
   statesFilter: string[] = [],
   typesFilter: string[] = [],
-) {
-  return brokers.withRetries(async () => {
-    await brokers.topics([])
-    const request = { statesFilter, typesFilter }
-    const responses = await Promise.all(brokers.clients.map((each) => listGroups(each, request)))
-    for (const { errorCode } of responses) requireNone(errorCode)
-    const groups = responses
-      .flatMap((response) => response.groups)
-      .filter(({ protocolType }) => protocolType === '' || protocolType === 'consumer')
-    return inHashOrder(
-      groups,
-      ({ groupId }) => javaHashCode(groupId),
-      bucketsOfGrownMap(groups.length),
-    )
-  })
+): Promise<readonly ListedGroup[]> {
+  const all = await listAllGroups(call, brokers, { statesFilter, typesFilter })
+  const groups = all.filter(
+    ({ protocolType }) => protocolType === '' || protocolType === 'consumer',
+  )
+  return inHashOrder(
+    groups,
+    ({ groupId }) => javaHashCode(groupId),
+    bucketsOfGrownMap(groups.length),
+  )
 }
 
-async function list({ options, print }: ToolCall, brokers: ClusterClient): Promise<void> {
+async function list(call: ToolCall, brokers: ClusterClient): Promise<void> {
+  const { options, print } = call
   const groups = await listConsumerGroups(
+    call,
     brokers,
     filterOf(options, 'state', STATES),
     filterOf(options, 'type', TYPES),

@@ -47,11 +47,16 @@ export function TopicGroupList({ topic }: { topic: string }) {
     POLL_MS,
   )
   if (value === undefined) return error ? <ErrorAlert error={error} /> : null
-  const { groups, skipped } = value
+  const { groups, skipped, isCoordinatorMissing } = value
   return (
     <>
       {error && <ErrorAlert error={error} />}
-      {groups.length === 0 ? (
+      {isCoordinatorMissing && (
+        <div class="problem" role="alert">
+          A group coordinator is unavailable, so its groups are not listed.
+        </div>
+      )}
+      {groups.length === 0 && !isCoordinatorMissing ? (
         <EmptyState title="No consumer groups">
           <p>A group appears here when it subscribes to this topic or commits an offset for it.</p>
         </EmptyState>

@@ -7,6 +7,7 @@ import {
   Fencing,
   Group,
   Groups,
+  missingModel,
   NewOffsets,
   Transactions,
 } from '../../../operations/models.js'
@@ -21,9 +22,10 @@ export const groupRoutes = (): readonly Route<ControlContext>[] => [
     operationId: 'listGroups',
     summary: 'List groups and their members',
     responseSchema: Groups,
-    handle: async ({ context: { broker } }) => {
-      const groupIds = await broker.groups()
-      return { groups: await Promise.all(groupIds.map((id) => broker.group(id).describe())) }
+    handle: async ({ context: { broker, listings } }) => {
+      const { items, gaps } = await listings.groups()
+      const groups = await Promise.all(items.map((id) => broker.group(id).describe()))
+      return { groups, ...missingModel(gaps) }
     },
   }),
   route({
@@ -79,7 +81,10 @@ export const groupRoutes = (): readonly Route<ControlContext>[] => [
     operationId: 'listTransactions',
     summary: 'List transactional ids and their transaction state',
     responseSchema: Transactions,
-    handle: async ({ context: { broker } }) => ({ transactions: await broker.transactions() }),
+    handle: async ({ context: { listings } }) => {
+      const { items, gaps } = await listings.transactions()
+      return { transactions: items, ...missingModel(gaps) }
+    },
   }),
   route({
     method: 'POST',

@@ -1,5 +1,6 @@
 // Decides which of the recent failures are problems.
 
+import { isInternalTopic } from '../../../broker/internal-topic.js'
 import { nearestName } from '../../../metadata/config/nearest-name.js'
 import { apiName } from '../../../protocol/api-keys.js'
 import { errorReferences } from '../../../protocol/reference/errors.js'
@@ -65,6 +66,9 @@ export function listFailures(evidence: Evidence): readonly ListedFailure[] {
     const { connection, api = null, error = null, count, lastMs, sinceMs } = failure
     // The commands look up a group in order to find its type, or to check that it has no members.
     if (connection.clientId === COMMAND_CLIENT_ID && error === 'GROUP_ID_NOT_FOUND') return []
+    // A listing looks up its coordinators' topic, which may not exist yet or may be hidden.
+    const isLookup = api === 'Metadata' && isInternalTopic(failure.topic ?? '')
+    if (connection.clientId === COMMAND_CLIENT_ID && isLookup) return []
     const isResolved = resolve(failure, evidence)
     // Most clients get such errors at their start, while topics and coordinators are created.
     if (isResolved && error !== null && isTransient(error) && lastMs - sinceMs < PERSISTENT_MS)

@@ -4,9 +4,9 @@ import { ApiKey } from '../../../protocol/api-keys.js'
 import { formatDuration } from '../../../util/format.js'
 import { groupBy } from '../../../util/group-by.js'
 import type { ConnectionHistory } from '../../history/connection-history.js'
+import { transactionListing } from '../../inspect/transactions.js'
 import { ago, type Evidence, PROBLEM_MS } from '../evidence/evidence.js'
 import { clientName } from '../evidence/history-view.js'
-import { reachableTransactions } from '../evidence/transactions.js'
 import { about, finding, type SubjectFinding } from '../rules/finding.js'
 
 const YEAR_MS = 365 * 24 * 3_600_000
@@ -24,9 +24,8 @@ export async function* timedOutTransactions(evidence: Evidence): AsyncIterable<S
       unfinished.set(id, writtenMs)
   }
   if (unfinished.size === 0) return
-  for (const { transactionalId: name, state, startedMs, timeoutMs } of await reachableTransactions(
-    brokers,
-  )) {
+  const { items } = await transactionListing(brokers)
+  for (const { transactionalId: name, state, startedMs, timeoutMs } of items) {
     const writtenMs = unfinished.get(name)
     if (writtenMs === undefined || state !== 'CompleteAbort') continue
     if (wallMs - startedMs < timeoutMs || nowMs - writtenMs > timeoutMs + PROBLEM_MS) continue

@@ -8,8 +8,8 @@ import { formatDuration } from '../../../util/format.js'
 import { groupBy } from '../../../util/group-by.js'
 import type { ClientHistory } from '../../history/client-history.js'
 import type { MemberHistory } from '../../history/member-history.js'
-import { withGroupCoordinators } from '../../inspect/coordinators.js'
 import { ROWS_PER_SLICE } from '../../inspect/group-rows.js'
+import { groupListing } from '../../inspect/groups.js'
 import { PartitionMap } from '../../inspect/offsets.js'
 import type { LocalBrokers } from '../../local-broker.js'
 import { groupsByActivity } from './group-activity.js'
@@ -79,9 +79,9 @@ export async function gatherEvidence(source: EvidenceSource): Promise<Evidence> 
   const metadata = await fetchMetadata(brokers)
   const names = new Map(metadata.topics.map(({ topicId, name }) => [topicId, name]))
   const history = new HistoryView(histories, (id) => names.get(id) ?? id, source.sinceMs)
-  const { result: ranked, isCoordinatorMissing } = await withGroupCoordinators(brokers, () =>
-    groupsByActivity(brokers, histories),
-  )
+  const { items, gaps } = await groupListing(brokers)
+  const ranked = groupsByActivity(items, histories)
+  const isCoordinatorMissing = gaps.length > 0
   // Without its coordinator, a group would appear to have no members or offsets.
   const isRecent = (groupId: string): boolean =>
     !isCoordinatorMissing && history.members.has(groupId)

@@ -1,5 +1,4 @@
-import { listGroups } from '../../../admin/groups.js'
-import type { Brokers } from '../../../client/brokers.js'
+import type { ListedGroup } from '../../../admin/groups.js'
 import { ApiKey } from '../../../protocol/api-keys.js'
 import type { ClientHistory } from '../../history/client-history.js'
 import { endOf, isOpen } from './history-view.js'
@@ -18,16 +17,15 @@ export interface GroupActivity {
 }
 
 /** Lists the existing groups and those in the histories, the most recently active first. */
-export async function groupsByActivity(
-  { clients }: Brokers,
+export function groupsByActivity(
+  existing: readonly ListedGroup[],
   histories: readonly ClientHistory[],
-): Promise<readonly GroupActivity[]> {
+): readonly GroupActivity[] {
   const times = new Map<string, number>()
   const add = (groupId: string, atMs = -Infinity): void => {
     times.set(groupId, Math.max(atMs, times.get(groupId) ?? -Infinity))
   }
-  const responses = await Promise.all(clients.map((each) => listGroups(each)))
-  for (const { groupId, groupState } of responses.flatMap(({ groups }) => groups)) {
+  for (const { groupId, groupState } of existing) {
     add(groupId, STATES_WITHOUT_MEMBERS.has(groupState) ? -Infinity : Infinity)
   }
   const listed = new Set(times.keys())

@@ -2,23 +2,17 @@ import type { GroupDescription, TransactionView } from '../../../admin/views.js'
 import type { Brokers } from '../../../client/brokers.js'
 import { EARLIEST } from '../../../client/list-offsets.js'
 import { fetchMetadata } from '../../../client/metadata.js'
-import { TRANSACTION_STATE_TOPIC } from '../../../coordinator/transaction/transaction-config.js'
 import { ErrorCode } from '../../../protocol/errors.js'
 import {
   DescribeProducersRequest,
   DescribeProducersResponse,
 } from '../../../protocol/schema/describe-producers.js'
 import {
-  ListTransactionsRequest,
-  ListTransactionsResponse,
-} from '../../../protocol/schema/list-transactions.js'
-import {
   byTopicPartition,
   partitionName,
   type TopicPartition,
 } from '../../../protocol/topic-partition.js'
-import { lacksCoordinator } from '../../inspect/coordinators.js'
-import { describeGroup, groupIds } from '../../inspect/groups.js'
+import { describeGroup, groupIdListing } from '../../inspect/groups.js'
 import {
   broadcast,
   offsetsAt,
@@ -26,7 +20,7 @@ import {
   partitionIndexes,
   partitionOffsets,
 } from '../../inspect/offsets.js'
-import { transactionViews } from '../../inspect/transactions.js'
+import { transactionListing } from '../../inspect/transactions.js'
 
 /** Maximum number of partitions whose producers are queried. */
 export const MAX_PARTITIONS = 5000
@@ -81,12 +75,12 @@ export async function transactionsOverview(brokers: Brokers): Promise<Transactio
       partitions.map(({ partitionIndex }) => ({ topic: name!, partition: partitionIndex })),
     )
   const places = partitionIndexes(all.slice(0, MAX_PARTITIONS))
-  const [transactions, found, offsets] = await Promise.all([
-    reachableTransactions(brokers),
+  const [{ items: transactions, gaps }, found, offsets] = await Promise.all([
+    transactionListing(brokers),
     activeProducers(brokers, places),
     partitionOffsets(brokers, places),
   ])
-  const isCoordinatorMissing = await lacksCoordinator(brokers, TRANSACTION_STATE_TOPIC)
+  const isCoordinatorMissing = gaps.length > 0
   const suspects = isCoordinatorMissing ? [] : withoutTransaction(found, transactions)
   const hanging = await confirmHanging(brokers, suspects)
   const ids = new Map(transactions.map((each) => [each.producerId, each.transactionalId]))
@@ -118,13 +112,6 @@ export async function transactionsOverview(brokers: Brokers): Promise<Transactio
   }
 }
 
-export async function reachableTransactions({
-  clients,
-}: Brokers): Promise<readonly TransactionView[]> {
-  const views = await broadcast(clients, (client) => transactionViews({ clients: [client] }))
-  return views.flat().sort((a, b) => (a.transactionalId < b.transactionalId ? -1 : 1))
-}
-
 const withoutTransaction = (
   producers: readonly Found[],
   transactions: readonly TransactionView[],
@@ -144,18 +131,12 @@ async function confirmHanging(
   brokers: Brokers,
   suspects: readonly Found[],
 ): Promise<ReadonlySet<string>> {
-  if (suspects.length === 0 || (await isCoordinatorLoading(brokers))) return new Set()
-  const unknown = withoutTransaction(suspects, await reachableTransactions(brokers))
+  if (suspects.length === 0) return new Set()
+  const { items, gaps } = await transactionListing(brokers)
+  if (gaps.length > 0) return new Set()
+  const unknown = withoutTransaction(suspects, items)
   const stillOpen = new Set((await activeProducers(brokers, partitionIndexes(unknown))).map(keyOf))
   return new Set(unknown.map(keyOf).filter((key) => stillOpen.has(key)))
-}
-
-async function isCoordinatorLoading(brokers: Brokers): Promise<boolean> {
-  const request = { stateFilters: [], producerIdFilters: [] }
-  const responses = await broadcast(brokers.clients, (client) =>
-    client.send(ListTransactionsRequest, ListTransactionsResponse, 0, request),
-  )
-  return responses.some(({ errorCode }) => errorCode !== ErrorCode.NONE)
 }
 
 async function withReaders(
@@ -163,8 +144,7 @@ async function withReaders(
   unstable: readonly Omit<BlockedPartition, 'groups'>[],
 ): Promise<readonly BlockedPartition[]> {
   if (unstable.length === 0) return []
-  const listed = await broadcast(brokers.clients, (client) => groupIds({ clients: [client] }))
-  const ids = listed.flat().sort().slice(0, MAX_GROUPS)
+  const ids = (await groupIdListing(brokers)).items.slice(0, MAX_GROUPS)
   const groups = await Promise.all(ids.map((groupId) => describeGroup(brokers, groupId)))
   return unstable.map((held) => {
     const reads = ({ members }: GroupDescription) =>

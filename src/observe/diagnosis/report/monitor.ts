@@ -1,5 +1,6 @@
 import { type Clock, pause, type Timer } from '../../../env/time/clock.js'
 import { formatDuration } from '../../../util/format.js'
+import { groupListing } from '../../inspect/groups.js'
 import type { JournalEntry } from '../../journal-entry.js'
 import { isOverdue } from '../checks/captured-requests.js'
 import { journalFindings } from '../checks/journal.js'
@@ -135,7 +136,8 @@ export class ProblemMonitor {
   /** The lag of other groups cannot be a problem, so only a diagnosis samples them. */
   async #sampleLiveGroups(): Promise<void> {
     const { brokers, histories = [], localState } = this.options.source()
-    const groups = (await groupsByActivity(brokers, histories)).filter(({ isListed }) => isListed)
+    const { items } = await groupListing(brokers)
+    const groups = groupsByActivity(items, histories).filter(({ isListed }) => isListed)
     const existing = new Set(groups.map(({ groupId }) => groupId))
     for (const [groupId, { sampledMs }] of this.#lagHistories) {
       if (!existing.has(groupId) || this.#nowMs - sampledMs >= HISTORY_MS)

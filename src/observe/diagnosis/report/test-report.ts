@@ -1,5 +1,5 @@
-import { TRANSACTION_STATE_TOPIC } from '../../../coordinator/transaction/transaction-config.js'
-import type { Clocks, Timer } from '../../../env/time/clock.js'
+import type { Clocks } from '../../../env/time/clock.js'
+import { withTimeout } from '../../../env/time/clock.js'
 import { nearestName } from '../../../metadata/config/nearest-name.js'
 import { partitionName } from '../../../protocol/topic-partition.js'
 import type { CaptureWindow } from '../../../traffic/capture/exchange.js'
@@ -7,9 +7,8 @@ import { isBrokerClientId } from '../../../traffic/capture/inter-broker.js'
 import { isExpectedError } from '../../../traffic/routine.js'
 import { counted, formatDuration, listed } from '../../../util/format.js'
 import type { ClientHistory } from '../../history/client-history.js'
-import { lacksCoordinator } from '../../inspect/coordinators.js'
 import type { ShareDeliveries } from '../../inspect/share-deliveries.js'
-import { OPEN_STATES, transactionViews } from '../../inspect/transactions.js'
+import { OPEN_STATES, transactionListing } from '../../inspect/transactions.js'
 import { transientCause } from '../../journal.js'
 import type { JournalEntry } from '../../journal-entry.js'
 import type { LocalBrokers } from '../../local-broker.js'
@@ -148,20 +147,14 @@ async function buildSection(
   { id, title, linesOf }: SectionDefinition,
   source: SectionSource,
 ): Promise<ReportSection> {
-  let timer: Timer | undefined
-  const timeout = new Promise<never>((_, reject) => {
-    timer = source.clocks.pacing.after(SECTION_TIMEOUT_MS, () =>
-      reject(new Error(`The brokers did not respond within ${SECTION_TIMEOUT_MS} ms`)),
-    )
-  })
   try {
-    const all = await Promise.race([linesOf(source), timeout])
+    const all = await withTimeout(source.clocks.pacing, SECTION_TIMEOUT_MS, linesOf(source), () => {
+      throw new Error(`The brokers did not respond within ${SECTION_TIMEOUT_MS} ms`)
+    })
     const more = all.length > MAX_LINES ? [`and ${all.length - MAX_LINES} more`] : []
     return { id, title, lines: [...all.slice(0, MAX_LINES).map(printable), ...more] }
   } catch (error) {
     return { id, title, lines: [printable(`Unavailable: ${(error as Error).message}`)] }
-  } finally {
-    timer?.cancel()
   }
 }
 
@@ -306,10 +299,12 @@ function summaryOf({ groupId, state, members, partitions }: GroupDetail): string
 }
 
 async function openTransactions({ running, clocks }: ReportSource): Promise<readonly string[]> {
-  const notice = (await lacksCoordinator(running(), TRANSACTION_STATE_TOPIC))
-    ? ['A transaction coordinator is unavailable, so transactions may be missing.']
-    : []
-  const open = (await transactionViews(running())).filter(({ state }) => OPEN_STATES.has(state))
+  const { items, gaps } = await transactionListing(running())
+  const notice =
+    gaps.length > 0
+      ? ['A transaction coordinator is unavailable, so transactions may be missing.']
+      : []
+  const open = items.filter(({ state }) => OPEN_STATES.has(state))
   const lines = open.map(({ transactionalId, state, startedMs, partitions }) => {
     const places = partitions.flatMap((each) =>
       each.partitions.map((n) => partitionName({ topic: each.topic, partition: n })),

@@ -1,0 +1,15 @@
+import type { Of } from '../../../http/schema.js'
+import { incompleteText } from '../../../observe/inspect/coordinators.js'
+import type { MissingPart } from '../../../operations/models.js'
+import type { CommandContext } from '../../context/command.js'
+
+/** @param subject `groups` or `transactions` */
+export async function warnIfIncomplete(
+  call: CommandContext,
+  subject: string,
+  missing: readonly Of<typeof MissingPart>[] | undefined,
+): Promise<void> {
+  if (missing === undefined) return
+  const reasons = missing.map(({ message }) => message)
+  call.notify(`warning: the ${incompleteText(subject, reasons)}`)
+}
