@@ -128,6 +128,8 @@ async function runClientCommand(
     const text: string | undefined = jsonText ?? JSON.stringify(json)
     return text === undefined ? [] : [escapeJson(text)]
   } catch (error) {
+    const cause = await brokers.explain(error)
+    if (cause !== undefined) host.notify(cause)
     throw error instanceof UsageError ? error.forCommand(form.words) : error
   } finally {
     await brokers.close()

@@ -13,10 +13,10 @@ const CONTROLLER_ENDPOINTS = 2
 /** Describes the brokers, or the controllers if the node is one. The caller checks the error code. */
 export function describeCluster(
   node: Pick<RequestClient, 'send'>,
-  { isController = false, includeFencedBrokers = false },
+  { isController = false, includeFencedBrokers = false, includeOperations = false },
 ): Promise<DescribeClusterResponse> {
   return node.send(DescribeClusterRequest, DescribeClusterResponse, VERSION, {
-    includeClusterAuthorizedOperations: false,
+    includeClusterAuthorizedOperations: includeOperations,
     endpointType: isController ? CONTROLLER_ENDPOINTS : BROKER_ENDPOINTS,
     includeFencedBrokers,
   })

@@ -18,6 +18,8 @@ export interface Connections {
   operations(): Promise<Operations>
   /** Always uses the Kafka protocol. */
   kafka(): Promise<KafkaOperations>
+  /** Returns a message if the brokers of {@link kafka} have no controller quorum. It opens no first connection. */
+  describeLostQuorum(): Promise<string | undefined>
 }
 
 /** The process that runs a command. A simulation replaces it. */

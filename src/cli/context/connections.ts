@@ -1,5 +1,7 @@
+import { isQuorumLost, LOST_QUORUM_TEXT } from '../../admin/quorum.js'
 import { ActiveController } from '../../client/active-controller.js'
 import { ClusterClient, UnreachableError } from '../../client/cluster-client.js'
+import { isRetriablePartitionError } from '../../client/retry.js'
 import type { SocketTransportOptions } from '../../client/socket-transport.js'
 import type { NetworkAddress } from '../../env/net/network.js'
 import { systemNetwork } from '../../env/net/node-network.js'
@@ -72,6 +74,22 @@ export class LazyConnections implements Connections {
       ActiveController.connect(addresses, options),
     )
     return this.#controller
+  }
+
+  async describeLostQuorum(): Promise<string | undefined> {
+    const brokers = (await this.#kafka?.catch(() => undefined))?.brokers
+    if (brokers === undefined) return undefined
+    const clients = brokers.nodeIds.map((id) => brokers.broker(id, { channel: 'quorum' }))
+    if (!(await isQuorumLost(clients, brokers.clock))) return undefined
+    return `the controller quorum is unavailable: ${LOST_QUORUM_TEXT}; start or reconnect a majority of the controllers`
+  }
+
+  /** Returns {@link describeLostQuorum} if an error, or one of its causes, can result from an outage. */
+  async explain(error: unknown): Promise<string | undefined> {
+    for (let each = error; each instanceof Error; each = each.cause) {
+      if (isRetriablePartitionError(each)) return this.describeLostQuorum()
+    }
+    return undefined
   }
 
   async close(): Promise<void> {

@@ -36,6 +36,11 @@ export class ToolConnections {
     return (await this.#main).controller()
   }
 
+  /** See {@link LazyConnections.explain}. */
+  async explain(error: unknown): Promise<string | undefined> {
+    return (await this.#main?.catch(() => undefined))?.explain(error)
+  }
+
   async close(): Promise<void> {
     this.#isClosed = true
     await (await this.#main?.catch(() => undefined))?.close()

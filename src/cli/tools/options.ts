@@ -2,8 +2,8 @@ import { wrapText } from '../terminal/terminal.js'
 
 /** A tool failure with a user-facing message. */
 export class ToolError extends Error {
-  constructor(message: string) {
-    super(message)
+  constructor(message: string, options?: ErrorOptions) {
+    super(message, options)
     this.name = 'ToolError'
   }
 }

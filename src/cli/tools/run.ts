@@ -164,6 +164,10 @@ async function run(
   try {
     await tool.run({ ...call, setExitCode, kafka, client })
     return exitCode
+  } catch (error) {
+    const cause = await connections.explain(error)
+    if (cause !== undefined) streams.warn(cause)
+    throw error
   } finally {
     await connections.close()
   }

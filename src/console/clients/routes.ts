@@ -1,3 +1,4 @@
+import { isQuorumLost } from '../../admin/quorum.js'
 import { notFound } from '../../http/http-error.js'
 import { type Route, route } from '../../http/route.js'
 import { text } from '../../http/schema.js'
@@ -14,6 +15,8 @@ export interface BrokerDiagnosis extends Diagnosis {
     readonly host: string
     readonly port: number
   }[]
+  /** Absent in the response of 0.8.0. */
+  readonly isQuorumLost?: boolean
 }
 
 /** Routes for the client list and its diagnostics. */
@@ -34,9 +37,14 @@ export function clientsRoutes(monitor: ProblemMonitor): readonly Route<ConsoleCo
       method: 'GET',
       path: '/diagnosis',
       query: { bootstrap: text(), commandConfig: text() },
-      handle: async ({ query }): Promise<BrokerDiagnosis> => {
+      handle: async ({ context, query }): Promise<BrokerDiagnosis> => {
+        const { clients, clock } = context.brokers()
         const { diagnosis, evidence } = await monitor.observe(query)
-        return { ...diagnosis, brokers: evidence.metadata.brokers }
+        const isLost = await isQuorumLost(
+          context.quorumClient ? [context.quorumClient] : clients,
+          clock,
+        )
+        return { ...diagnosis, brokers: evidence.metadata.brokers, isQuorumLost: isLost }
       },
     }),
     route({

@@ -21,6 +21,20 @@ export const CLUSTER_CASES: Cases = {
       return broker.start()
     }
   },
+  'no-quorum': async (stage) => {
+    const running = await cluster(stage, 3)
+    stage.useDoctor()
+    await stage.recovered()
+    running.isolate(3000)
+    await running.brokers[2]!.kill()
+    return async ({ findings }) => {
+      stage.t.match(findings.at(-1)!.text, /Broker 2 .* cannot reach/)
+      const rules = (await stage.diagnose()).problems.map(({ rule }) => rule)
+      stage.t.notOk(rules.includes('unreachable-broker'))
+      running.heal()
+      await running.brokers[2]!.start()
+    }
+  },
   'no-leader': async (stage) => {
     const leader = (await cluster(stage, 1)).leaderOf('orders')!
     await leader.stop()

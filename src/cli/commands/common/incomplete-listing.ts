@@ -12,4 +12,6 @@ export async function warnIfIncomplete(
   if (missing === undefined) return
   const reasons = missing.map(({ message }) => message)
   call.notify(`warning: the ${incompleteText(subject, reasons)}`)
+  const lostQuorum = await call.describeLostQuorum()
+  if (lostQuorum !== undefined) call.notify(lostQuorum)
 }

@@ -1,3 +1,4 @@
+import { LOST_QUORUM_TEXT } from '../../../admin/quorum.js'
 import { UnreachableError } from '../../../client/cluster-client.js'
 import type { BrokerDiagnosis } from '../../../console/clients/routes.js'
 import { addressText } from '../../../env/net/address-text.js'
@@ -60,8 +61,9 @@ async function diagnoseByUrl(call: CommandContext): Promise<DoctorReport> {
   const found = await fetchDiagnosis(broker?.state.consoleUrl ?? url, call, commandTarget(call))
   if (found === undefined)
     throw new Error(`no samsa console with a diagnosis is reachable at ${url}`)
-  const { brokers, ...diagnosis } = found
-  return withProjectNote({ source: 'broker', ...diagnosis }, broker)
+  const { brokers, isQuorumLost = false, ...diagnosis } = found
+  const problems = [...(await outages([], isQuorumLost)), ...diagnosis.problems]
+  return withProjectNote({ source: 'broker', ...diagnosis, problems }, broker)
 }
 
 async function diagnoseByAddress(call: CommandContext): Promise<DoctorReport> {
@@ -74,8 +76,8 @@ async function diagnoseByAddress(call: CommandContext): Promise<DoctorReport> {
   const target = commandTarget(call, given || bootstrap)
   const found = url === undefined ? undefined : await fetchDiagnosis(url, call, target)
   if (found !== undefined) {
-    const { brokers, ...diagnosis } = found
-    const problems = [...(await unreachable(brokers)), ...diagnosis.problems]
+    const { brokers, isQuorumLost = false, ...diagnosis } = found
+    const problems = [...(await outages(brokers, isQuorumLost)), ...diagnosis.problems]
     return withProjectNote({ source: 'broker', ...diagnosis, problems }, broker)
   }
   try {
@@ -143,9 +145,11 @@ async function diagnoseWithAdminRequests(
   target: CommandTarget,
 ): Promise<DoctorReport> {
   const { brokers } = await call.kafka()
-  const problems = await unreachable(brokers.addresses)
+  const isQuorumLost = (await call.describeLostQuorum()) !== undefined
+  const problems = await outages(brokers.addresses, isQuorumLost)
   if (problems.length > 0) {
-    const limitations = ['Groups and topics were not checked, because a broker is unreachable.']
+    const reason = isQuorumLost ? 'the controller quorum is unavailable' : 'a broker is unreachable'
+    const limitations = [`Groups and topics were not checked, because ${reason}.`]
     return { source: 'admin', ...EMPTY_DIAGNOSIS, problems, limitations }
   }
   const evidence = await gatherEvidence({
@@ -162,12 +166,23 @@ async function diagnoseWithAdminRequests(
   }
 }
 
-async function unreachable(brokers: BrokerDiagnosis['brokers']): Promise<readonly Problem[]> {
-  const findings = brokers.map(async (broker) => {
-    const error = await connectionError(broker)
-    if (error === undefined) return []
-    const text = `Broker ${broker.nodeId} advertises ${addressText(broker)}, which this machine cannot reach: ${error}.`
-    return about({ kind: 'Cluster', name: '', groups: [] }, finding('unreachable-broker', text))
-  })
-  return listProblems((await Promise.all(findings)).flat())
+/** Reports a lost quorum, and the brokers that are unreachable at their advertised addresses. */
+export async function outages(
+  brokers: BrokerDiagnosis['brokers'],
+  isQuorumLost: boolean,
+): Promise<readonly Problem[]> {
+  const errors = await Promise.all(brokers.map(connectionError))
+  // Without a quorum, a stopped broker stays in the metadata. Wrong addresses would affect all brokers.
+  const rule = isQuorumLost && errors.includes(undefined) ? 'no-quorum' : 'unreachable-broker'
+  const findings = isQuorumLost
+    ? [finding('no-quorum', `For DescribeQuorum, ${LOST_QUORUM_TEXT}.`)]
+    : []
+  for (const [i, broker] of brokers.entries()) {
+    if (errors[i] === undefined) continue
+    const text = `Broker ${broker.nodeId} advertises ${addressText(broker)}, which this machine cannot reach: ${errors[i]}.`
+    findings.push(finding(rule, text))
+  }
+  return listProblems(
+    findings.map((each) => about({ kind: 'Cluster', name: '', groups: [] }, each)),
+  )
 }

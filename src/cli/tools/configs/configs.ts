@@ -70,7 +70,7 @@ export const configsTool: Tool = {
       else if (QUOTA_TYPES.has(first.type)) await describeQuotas(call, entities)
       else await describeResources(call, first)
     } catch (error) {
-      throw new ToolError(javaMessage(error as Error))
+      throw new ToolError(javaMessage(error as Error), { cause: error })
     }
   },
 }

@@ -9,6 +9,13 @@ export const CLUSTER_RULES = {
     remedy:
       'Start the broker, and check that it can reach the controller. Unregister it if it is decommissioned.',
   },
+  'no-quorum': {
+    tone: 'bad',
+    title: 'Controller quorum is unavailable',
+    cause:
+      'A majority of the controllers is down, or the brokers cannot reach it. Until it returns, no topic is created, no leader is elected, and stopped brokers remain in the metadata.',
+    remedy: 'Start the stopped controllers, and check the network between the nodes.',
+  },
   'no-leader': {
     tone: 'bad',
     title: 'Partition has no leader',
@@ -38,7 +45,7 @@ export const CLUSTER_RULES = {
     cause:
       'After the bootstrap connection, clients connect to the address that the broker advertises.',
     remedy:
-      'Set `advertised.listeners` to an address that clients can reach. For clients in containers, start samsa with `--docker-port`.',
+      'Start the broker if it has just stopped. Otherwise, set `advertised.listeners` to an address that clients can reach. For clients in containers, start samsa with `--docker-port`.',
   },
   'differs-from-project': {
     tone: 'info',
