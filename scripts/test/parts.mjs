@@ -47,6 +47,7 @@ const slowIntegration = [
   'integration/operations',
   'integration/schema-registry',
   'integration/testing/cluster-close',
+  'integration/testing/incomplete-listings',
   'integration/testing/missing-data',
   'integration/testing/security/secured-broker',
   'integration/testing/share-groups',
