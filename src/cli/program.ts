@@ -8,9 +8,9 @@ import {
   createRootCommand,
   formatLists,
   HELP_OPTION,
-  type ParsedArguments,
   parseCommand,
   selectForm,
+  type UncheckedArguments,
 } from './parsing/parser.js'
 import { suggestion, UsageError } from './parsing/usage.js'
 import type { StartArguments } from './start/options/arguments.js'
@@ -107,7 +107,7 @@ async function loadClientCommand(name: string): Promise<CommandDefinition<Comman
 export interface ClientInvocation {
   readonly kind: 'client'
   readonly form: CommandForm
-  readonly parsed: ParsedArguments
+  readonly parsed: UncheckedArguments
 }
 
 export type Invocation =
@@ -115,7 +115,7 @@ export type Invocation =
   | { readonly kind: 'version' }
   | { readonly kind: 'start'; readonly args: StartArguments }
   | { readonly kind: 'tool' | 'completion'; readonly args: readonly string[] }
-  | { readonly kind: 'exec'; readonly parsed: ParsedArguments }
+  | { readonly kind: 'exec'; readonly parsed: UncheckedArguments }
   | ClientInvocation
 
 /** Options for the cluster's address, which other tools accept before the command. */

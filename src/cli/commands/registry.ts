@@ -71,7 +71,7 @@ const READ_ONLY: ReadonlySet<string> = new Set([
 function withLocalBroker(form: CommandForm): CommandForm {
   if (form === clusterInfoCommand) return form
   if (!READ_ONLY.has(form.words)) return { ...form, findsProjectControl: true }
-  const options = { ...form.options, bootstrap: CONNECTION_OPTIONS.bootstrap! }
+  const options = { ...form.options, bootstrap: CONNECTION_OPTIONS.bootstrap }
   return { ...form, options, findsLocalBroker: true }
 }
 

@@ -3,7 +3,7 @@ import { readNamedFile } from '../../env/disk/host-files.js'
 import { resolveConfigVariables } from '../../metadata/config/config-providers.js'
 import { parseProperties } from '../../protocol/java/properties.js'
 import { textOrLatin1 } from '../../util/text.js'
-import type { CommandSyntax, ParsedArguments } from '../parsing/parser.js'
+import type { CommandSyntax, UncheckedArguments } from '../parsing/parser.js'
 import { printError } from '../terminal/terminal.js'
 
 /** Kafka client settings, as in a `--command-config` file. */
@@ -26,7 +26,7 @@ export function readClientConfig(file: string): ClientProperties {
 export function isolationWarning(
   properties: ClientProperties,
   { options = {} }: CommandSyntax,
-  { has }: ParsedArguments,
+  { has }: UncheckedArguments,
 ): string | undefined {
   const given = properties.get('isolation.level')?.trim().toLowerCase()
   const used = has('uncommitted') ? 'read_uncommitted' : 'read_committed'

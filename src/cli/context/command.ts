@@ -5,7 +5,8 @@ import type { KafkaOperations } from '../../operations/kafka-operations.js'
 import type { Operations } from '../../operations/operations.js'
 import type { Target } from '../discovery/target.js'
 import type { Environment } from '../parsing/environment.js'
-import type { CommandSyntax, ParsedArguments } from '../parsing/parser.js'
+import type { Flag, Options, Value, ValueName } from '../parsing/options.js'
+import type { CommandSyntax, ParsedArguments, UncheckedArguments } from '../parsing/parser.js'
 import type { ControlClient } from './control-client.js'
 
 /** The ways in which a command can reach a cluster. */
@@ -49,10 +50,18 @@ export interface Reports {
   readonly setExitCode?: (exitCode: number) => void
 }
 
-/** The parsed arguments and I/O of one command invocation. */
-export interface CommandContext extends Connections, ParsedArguments, CommandHost, Reports {
+/** The options that `commands/registry.ts` adds to the commands. */
+export type CommonOptions = Record<ConnectionOption, Value> & { json: Flag }
+export type ConnectionOption = 'bootstrap' | 'command-config' | 'control' | 'control-token'
+
+/** The parsed arguments and I/O of one invocation of a command that declares at least the options `O`. */
+export interface CommandContext<O = unknown>
+  extends Connections,
+    ParsedArguments<O & CommonOptions>,
+    CommandHost,
+    Reports {
   /** @throws UsageError unless the value is an integer from 0 to `max` */
-  integer(name: string, max?: number): number | undefined
+  integer<Name extends ValueName<O>>(name: Name, max?: number): number | undefined
 }
 
 export interface CommandOutput {
@@ -67,12 +76,17 @@ export interface CommandOutput {
 }
 
 /** A command or subcommand with its implementation. */
-export interface CommandForm extends CommandSyntax {
+export interface CommandForm<O = unknown> extends CommandSyntax {
   /** Whether the command only reads from the control API, and may use the port of the console. */
   readonly findsLocalBroker?: boolean
   /** Whether the command needs the control API, and may use the one that the project file enables. */
   readonly findsProjectControl?: boolean
   /** Tests whether an invocation can delete data, and so must not reach another project by default. */
-  readonly deletesData?: (parsed: ParsedArguments) => boolean
-  readonly run: (call: CommandContext) => Promise<CommandOutput>
+  readonly deletesData?: (parsed: UncheckedArguments) => boolean
+  readonly run: (call: CommandContext<O>) => Promise<CommandOutput>
 }
+
+/** Checks that `run` reads only the declared options. Without this function, it can read only the common ones. */
+export const withOptions = <O extends Options>(
+  form: CommandForm<O> & { options: O },
+): CommandForm => form as CommandForm

@@ -20,7 +20,7 @@ import { findProject } from '../discovery/project-discovery.js'
 import { chooseTarget, type Target } from '../discovery/target.js'
 import type { Environment } from '../parsing/environment.js'
 import { UsageError } from '../parsing/usage.js'
-import type { Connections } from './command.js'
+import type { ConnectionOption, Connections } from './command.js'
 import { type ClientProperties, readClientConfig } from './command-config.js'
 import { ControlClient, controlUrl, hasControlUrl } from './control-client.js'
 import { ControlOperations } from './control-operations.js'
@@ -37,9 +37,7 @@ export class LazyConnections implements Connections {
   #controller: Promise<ActiveController> | undefined
 
   constructor(
-    private readonly option: (
-      name: 'bootstrap' | 'command-config' | 'control' | 'control-token',
-    ) => string | undefined,
+    private readonly option: (name: ConnectionOption) => string | undefined,
     readonly environment: Environment,
     private readonly client: ClientOverrides = {},
     private readonly guard?: TargetGuard,

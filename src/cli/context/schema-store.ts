@@ -6,6 +6,7 @@ import { Formats } from '../../schema-registry/formats.js'
 import { SchemaRegistry } from '../../schema-registry/registry.js'
 import { RemoteSchemas } from '../../schema-registry/remote-schemas.js'
 import { textOf } from '../../util/text.js'
+import type { Value } from '../parsing/options.js'
 import { UsageError } from '../parsing/usage.js'
 import type { CommandContext } from './command.js'
 
@@ -17,7 +18,9 @@ export interface SchemaStore {
 }
 
 /** @throws UsageError for an invalid URL */
-export async function openSchemaStore(call: CommandContext): Promise<SchemaStore> {
+export async function openSchemaStore(
+  call: CommandContext<{ 'schema-registry'?: Value }>,
+): Promise<SchemaStore> {
   const url = call.value('schema-registry')
   if (url !== undefined)
     return { schemas: new RemoteSchemas(registryUrl(url)), formats: new Formats() }

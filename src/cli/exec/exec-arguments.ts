@@ -2,14 +2,20 @@ import { profileIn } from '../../harness/options/profiles.js'
 import { forTests, type Project } from '../../harness/project/project.js'
 import { describeIgnoredFiles, findEnclosingProject } from '../discovery/project-discovery.js'
 import type { Environment } from '../parsing/environment.js'
+import type { Value } from '../parsing/options.js'
 import type { ParsedArguments } from '../parsing/parser.js'
 import { UsageError } from '../parsing/usage.js'
 import type { StartArguments } from '../start/options/arguments.js'
 import { containerRegistryPort } from '../start/options/container.js'
 import { resolveStartArguments } from '../start/options/resolve-arguments.js'
+import type { START_FLAGS } from '../start/options/start-command.js'
 import { printWarning } from '../terminal/terminal.js'
 
 const DEFAULT_PROFILE = 'fast'
+
+export type ExecFlags = ParsedArguments<
+  typeof START_FLAGS & { 'bootstrap-env': Value; profile: Value }
+>
 
 export interface ExecArguments {
   /** The program and its arguments. */
@@ -21,11 +27,11 @@ export interface ExecArguments {
 
 /** @throws UsageError, or TypeError for an invalid project file */
 export async function resolveExecArguments(
-  parsed: ParsedArguments,
+  parsed: ExecFlags,
   environment: Environment,
 ): Promise<ExecArguments> {
   if (parsed.args[0] === '') throw new UsageError('the command must not be empty')
-  if (!parsed.has('project') && !parsed.has('no-project')) {
+  if (!parsed.isGiven('project') && !parsed.has('no-project')) {
     for (const sentence of describeIgnoredFiles()) printWarning(sentence)
   }
   return {
@@ -42,24 +48,25 @@ function checkVariableName(name: string): string {
 
 /** Returns the equivalent flags of `samsa start`. */
 function startFlags(
-  { has, value, ...given }: ParsedArguments,
+  { has, isGiven, value, ...given }: ExecFlags,
   environment: Environment,
-): ParsedArguments {
+): ExecFlags {
   const project = has('no-project') ? undefined : (value('project') ?? findEnclosingProject())
   const registryPort = has('container') ? containerRegistryPort(environment) : undefined
   const defaults = new Map([
     ['control-port', '0'],
     ['schema-registry', `${registryPort ?? 0}`],
   ])
-  if (!has('data-dir')) defaults.set('memory', '')
+  if (!isGiven('data-dir')) defaults.set('memory', '')
   // These two options specify their own listeners.
-  if (!has('config') && !has('container')) defaults.set('port', '0')
+  if (!isGiven('config') && !has('container')) defaults.set('port', '0')
   if (project !== undefined) defaults.set('project', project)
-  else if (!has('profile')) defaults.set('profile', profileIn(environment) ?? DEFAULT_PROFILE)
+  else if (!isGiven('profile')) defaults.set('profile', profileIn(environment) ?? DEFAULT_PROFILE)
   return {
     ...given,
     args: [],
     has: (name) => has(name) || defaults.has(name),
+    isGiven: (name) => isGiven(name) || defaults.has(name),
     value: (name) => value(name) ?? defaults.get(name),
   }
 }

@@ -25,7 +25,7 @@ const COMMON_FLAGS: Readonly<Record<string, string>> = {
   port: 'Listen for clients on this port (default: a free port)',
   brokers: 'Run a cluster of N brokers',
   'broker-ports': 'With --brokers, give each broker its own port',
-  seed: START_FLAGS.seed!.help,
+  seed: START_FLAGS.seed.help,
   profile:
     "Select a settings profile (default: SAMSA_PROFILE, the project file's profile, or fast)",
   project:
@@ -43,8 +43,11 @@ const FLAGS: Options = {
     help: "Also set this environment variable to the broker's address",
   },
   ...Object.fromEntries([
-    ...Object.entries(COMMON_FLAGS).map(([name, help]) => [name, { ...START_FLAGS[name], help }]),
-    ...OTHER_FLAGS.map((name) => [name, { ...START_FLAGS[name], isUnlisted: true }]),
+    ...Object.entries(COMMON_FLAGS).map(([name, help]) => [
+      name,
+      { ...(START_FLAGS as Options)[name], help },
+    ]),
+    ...OTHER_FLAGS.map((name) => [name, { ...(START_FLAGS as Options)[name], isUnlisted: true }]),
   ]),
 }
 

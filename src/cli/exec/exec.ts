@@ -5,7 +5,6 @@ import type { ExitStatus } from '../../env/process/signals.js'
 import { systemClock } from '../../env/time/clock.js'
 import { describeExposure } from '../discovery/project-changes.js'
 import type { StartResult } from '../discovery/started.js'
-import type { ParsedArguments } from '../parsing/parser.js'
 import { UsageError } from '../parsing/usage.js'
 import { findExposure } from '../start/exposure.js'
 import { OwnRecord } from '../start/own-record.js'
@@ -20,6 +19,7 @@ import {
 } from '../terminal/terminal.js'
 import { watchClients } from './client-watch.js'
 import { commandEnvironment } from './command-environment.js'
+import type { ExecFlags } from './exec-arguments.js'
 import { type ExecArguments, resolveExecArguments } from './exec-arguments.js'
 import { describeOtherBroker, findOtherBrokers, fixedAddressAdvice } from './other-broker.js'
 
@@ -30,7 +30,7 @@ import { describeOtherBroker, findOtherBrokers, fixedAddressAdvice } from './oth
  * @param onStarted called when the broker is ready
  * @throws Error with a user-facing message if the broker cannot start
  */
-export async function exec(parsed: ParsedArguments, onStarted: () => void): Promise<ExitStatus> {
+export async function exec(parsed: ExecFlags, onStarted: () => void): Promise<ExitStatus> {
   // This also opens the streams. Opening a pipe later would make it non-blocking for the command.
   ignoreClosedOutput()
   try {

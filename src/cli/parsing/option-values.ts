@@ -1,8 +1,12 @@
 import { MAX_PORT } from '../../env/net/address-text.js'
+import type { ValueName } from './options.js'
 import type { ParsedArguments } from './parser.js'
 import { parseKeyValue, UsageError } from './usage.js'
 
-export function parsePort({ value }: ParsedArguments, option: string): number | undefined {
+export function parsePort<O>(
+  { value }: ParsedArguments<O>,
+  option: ValueName<O>,
+): number | undefined {
   const text = value(option)
   if (text === undefined) return undefined
   const port = Number(text)
@@ -15,9 +19,9 @@ export function parseSetting(text: string): readonly [string, string] {
   return [name.trim(), value.trim()]
 }
 
-export function parseChoice<T extends string>(
-  { value }: ParsedArguments,
-  option: string,
+export function parseChoice<O, T extends string>(
+  { value }: ParsedArguments<O>,
+  option: ValueName<O>,
   choices: readonly T[],
 ): T | undefined {
   const text = value(option)

@@ -16,7 +16,20 @@ export interface OptionSyntax {
   readonly isUnlisted?: boolean
 }
 
+/** Declare options with `satisfies Options`, so that their names and kinds stay in the type. */
 export type Options = Readonly<Record<string, OptionSyntax>>
+
+// The kinds of option, for a function that states what it reads, as in `{ topic: Value }`.
+export type Flag = { readonly help: string; readonly value?: undefined }
+export type Value = { readonly value: string }
+
+type NameOfKind<O, Kind> = { [Name in keyof O]-?: O[Name] extends Kind | undefined ? Name : never }
+
+export type OptionName<O> = keyof O & string
+export type FlagName<O> = NameOfKind<O, Flag>[OptionName<O>]
+export type ValueName<O> = NameOfKind<O, Value>[OptionName<O>]
+
+export const optionNames = <O extends Options>(options: O): OptionName<O>[] => Object.keys(options)
 
 /** A table in which each key lists one or more spellings, such as `-c, --max-messages`. */
 export type Spellings = Readonly<Record<string, string>>

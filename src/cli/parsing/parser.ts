@@ -2,11 +2,14 @@
 import { Command, CommanderError, type Help, Option } from 'commander'
 import { synonymsOf } from './command-aliases.js'
 import {
+  type FlagName,
+  type OptionName,
   OptionReader,
   type OptionSet,
   type OptionSyntax,
   type Options,
   type Token,
+  type ValueName,
 } from './options.js'
 import { scriptOptionError } from './script-options.js'
 import { suggestion, UsageError } from './usage.js'
@@ -41,21 +44,30 @@ export interface CommandDefinition<Form extends CommandSyntax = CommandSyntax>
   readonly isPassThrough?: boolean
 }
 
-export interface ParsedArguments {
+/** The arguments of a command that declares at least the options `O`. */
+export interface ParsedArguments<O = unknown> {
+  /** Never set. It lets the compiler compare the options that a function reads with a command's. */
+  readonly declared?: O
   readonly args: readonly string[]
   /** The arguments before `--` as they were written, with their aliases. */
   readonly written: readonly string[]
-  /** Tests whether an option or flag was given. */
-  has(name: string): boolean
+  /** Tests whether an option was given, with or without a value. */
+  isGiven<Name extends OptionName<O>>(name: Name): boolean
+  /** Tests whether a flag was given. */
+  has<Name extends FlagName<O>>(name: Name): boolean
   /** Returns the last value of an option. */
-  value(name: string): string | undefined
+  value<Name extends ValueName<O>>(name: Name): string | undefined
   /** Returns all values of an option. */
-  values(name: string): readonly string[]
+  values<Name extends ValueName<O>>(name: Name): readonly string[]
 }
+
+/** Arguments whose options are known only at run time. Every name is accepted. */
+// biome-ignore lint/suspicious/noExplicitAny: only `any` matches every declaration
+export type UncheckedArguments = ParsedArguments<any>
 
 export type ParseResult<Form> =
   | { readonly help: readonly string[] }
-  | { readonly form: Form; readonly parsed: ParsedArguments }
+  | { readonly form: Form; readonly parsed: UncheckedArguments }
 
 export const HELP_OPTION: Options = { help: { short: 'h', help: 'Show this help' } }
 
@@ -178,7 +190,7 @@ export function optionHelp({ help, multiple }: OptionSyntax): string {
     : `${help} (repeatable)`
 }
 
-function parsedArguments(command: Command, written: readonly string[]): ParsedArguments {
+function parsedArguments(command: Command, written: readonly string[]): UncheckedArguments {
   const get = (name: string): string[] | true | undefined => {
     const option = command.options.find((each) => each.name() === name)
     return option && command.getOptionValue(option.attributeName())
@@ -187,7 +199,8 @@ function parsedArguments(command: Command, written: readonly string[]): ParsedAr
   return {
     args: command.args,
     written,
-    has: (name) => get(name) !== undefined,
+    isGiven: (name) => get(name) !== undefined,
+    has: (name) => get(name) === true,
     value: (name) => values(name).at(-1),
     values,
   }

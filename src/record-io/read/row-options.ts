@@ -65,7 +65,12 @@ export const withTabs = (text: string): string => text.replaceAll('\\t', '\t')
 export const withoutTabs = (text: string): string => text.replaceAll('\t', '\\t')
 
 /** Returns an option's name on the command line, without the dashes before it. */
-export const flagOf = (name: string): string => name.replace(/[A-Z]/, '-$&').toLowerCase()
+export const flagOf = <Text extends string>(name: Text) =>
+  name.replace(/[A-Z]/, '-$&').toLowerCase() as KebabCase<Text>
+
+type KebabCase<Text> = Text extends `${infer First}${infer Rest}`
+  ? `${First extends Lowercase<First> ? First : `-${Lowercase<First>}`}${KebabCase<Rest>}`
+  : Text
 
 /** @param nameOf returns an option's name in errors @throws TypeError */
 export function checkRowOptions(options: RowOptions, nameOf: (option: string) => string): void {

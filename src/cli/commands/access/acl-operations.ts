@@ -11,34 +11,36 @@ import { type AclEnum, aclCode, aclName } from '../../../security/acl/acl-codes.
 import { CLUSTER_NAME } from '../../../security/authorizer.js'
 import { withAdvice } from '../../../util/error-message.js'
 import { counted } from '../../../util/format.js'
-import type { CommandContext, CommandOutput } from '../../context/command.js'
+import type { CommandOutput } from '../../context/command.js'
+import type { OptionName, ValueName } from '../../parsing/options.js'
 import { UsageError, withUsageErrors } from '../../parsing/usage.js'
 import { listOf } from '../../parsing/values.js'
 import { cell, table } from '../../terminal/table.js'
+import type { AclCall, AclOptions } from './acl-options.js'
 
 /** The code that matches everything, in each of Kafka's ACL enums. */
 const ANY = 1
-const NAMED_RESOURCES = ['topic', 'group', 'transactional-id']
-const RESOURCE_OPTIONS = [...NAMED_RESOURCES, 'cluster']
-const PRINCIPAL_OPTIONS = ['principal', 'allow-principal', 'deny-principal']
+const NAMED_RESOURCES = ['topic', 'group', 'transactional-id'] as const
+const RESOURCE_OPTIONS = [...NAMED_RESOURCES, 'cluster'] as const
+const PRINCIPAL_OPTIONS = ['principal', 'allow-principal', 'deny-principal'] as const
 const AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
 
-export async function listAcls(call: CommandContext): Promise<CommandOutput> {
+export async function listAcls(call: AclCall): Promise<CommandOutput> {
   const filters = filtersOf(call)
   const acls = (await withAuthorizer(call, (client) => matching(client, filters))).map(aclModel)
   const names = ['PRINCIPAL', 'PERMISSION', 'OPERATION', 'RESOURCE', 'NAME', 'PATTERN', 'HOST']
   return { json: { acls }, lines: table(names, acls.map(Object.values)) }
 }
 
-export async function addAcls(call: CommandContext): Promise<CommandOutput> {
-  for (const options of [PRINCIPAL_OPTIONS, ['operation'], RESOURCE_OPTIONS])
+export async function addAcls(call: AclCall): Promise<CommandOutput> {
+  for (const options of [PRINCIPAL_OPTIONS, ['operation'], RESOURCE_OPTIONS] as const)
     requireAny(call, options)
   const acls = filtersOf(call).map(toNewAcl)
   await withAuthorizer(call, (client) => createAcls(client, acls))
   return changeOutput('created', acls)
 }
 
-export async function removeAcls(call: CommandContext): Promise<CommandOutput> {
+export async function removeAcls(call: AclCall): Promise<CommandOutput> {
   requireAny(call, [...PRINCIPAL_OPTIONS, ...RESOURCE_OPTIONS])
   const filters = filtersOf(call)
   return withAuthorizer(call, async (client) => {
@@ -50,8 +52,8 @@ export async function removeAcls(call: CommandContext): Promise<CommandOutput> {
 }
 
 /** Reports the deleted ACLs that `kafka-acls --remove` would have kept for their pattern type. */
-function notifyPrefixed(call: CommandContext, deleted: readonly NewAcl[]): void {
-  if (call.has('pattern') || !NAMED_RESOURCES.some(call.has)) return
+function notifyPrefixed(call: AclCall, deleted: readonly NewAcl[]): void {
+  if (call.isGiven('pattern') || !NAMED_RESOURCES.some(call.isGiven)) return
   const prefixed = aclCode('patternType', 'prefixed')
   const { length } = deleted.filter(({ resourcePatternType }) => resourcePatternType === prefixed)
   if (length === 0) return
@@ -61,13 +63,13 @@ function notifyPrefixed(call: CommandContext, deleted: readonly NewAcl[]): void 
 }
 
 /** @throws UsageError */
-function requireAny(call: CommandContext, options: readonly string[]): void {
-  if (!options.some(call.has)) throw new UsageError(`--${options.join(' or --')} is required`)
+function requireAny(call: AclCall, options: readonly OptionName<AclOptions>[]): void {
+  if (!options.some(call.isGiven)) throw new UsageError(`--${options.join(' or --')} is required`)
 }
 
 /** Runs requests, and explains how to enable ACLs if the broker has no authorizer. */
 async function withAuthorizer<T>(
-  call: CommandContext,
+  call: AclCall,
   send: (client: RequestClient) => Promise<T>,
 ): Promise<T> {
   try {
@@ -100,7 +102,7 @@ const parseCode = (option: string, kind: AclEnum, name: string): number =>
   withUsageErrors(`--${option}`, () => aclCode(kind, name.replaceAll('-', '_')))
 
 /** Returns a filter for each combination of the options. An omitted option matches everything. */
-function filtersOf(call: CommandContext): readonly AclFilter[] {
+function filtersOf(call: AclCall): readonly AclFilter[] {
   const operations = listOf(call.values('operation')).map((name) => ({
     operation: parseCode('operation', 'operation', name),
   }))
@@ -123,11 +125,14 @@ function filtersOf(call: CommandContext): readonly AclFilter[] {
   return filters
 }
 
-function principalsOf(call: CommandContext): Partial<AclFilter>[] {
-  if (call.has('permission') && (call.has('allow-principal') || call.has('deny-principal'))) {
+function principalsOf(call: AclCall): Partial<AclFilter>[] {
+  if (
+    call.isGiven('permission') &&
+    (call.isGiven('allow-principal') || call.isGiven('deny-principal'))
+  ) {
     throw new UsageError('--permission cannot be used with --allow-principal or --deny-principal')
   }
-  const select = (option: string, permission?: string): Partial<AclFilter>[] =>
+  const select = (option: ValueName<AclOptions>, permission?: string): Partial<AclFilter>[] =>
     call
       .values(option)
       // The distinguished name of a certificate contains commas.
@@ -143,7 +148,7 @@ function principalsOf(call: CommandContext): Partial<AclFilter>[] {
   ]
 }
 
-function resourcesOf(call: CommandContext): Partial<AclFilter>[] {
+function resourcesOf(call: AclCall): Partial<AclFilter>[] {
   const resource = (option: string, resourceNameFilter: string): Partial<AclFilter> => ({
     resourceTypeFilter: parseCode(option, 'resourceType', option),
     resourceNameFilter,

@@ -1,35 +1,10 @@
-import type { CommandForm } from '../../context/command.js'
-import type { OptionSet, Options } from '../../parsing/options.js'
+import { type CommandForm, withOptions } from '../../context/command.js'
+import type { OptionSet } from '../../parsing/options.js'
+import { aclOptions } from './acl-options.js'
 
 const operations = () => import('./acl-operations.js')
 
-const selection: Options = {
-  principal: { value: 'USER', help: 'Select a principal; alice means User:alice', multiple: true },
-  permission: {
-    value: 'TYPE',
-    choices: ['allow', 'deny'],
-    help: 'Permission of --principal: allow or deny',
-  },
-  'allow-principal': { value: 'USER', help: 'Select an allowed principal', multiple: true },
-  'deny-principal': { value: 'USER', help: 'Select a denied principal', multiple: true },
-  operation: {
-    value: 'NAME',
-    help: 'Select operations, such as read,describe or all',
-    multiple: true,
-  },
-  topic: { value: 'TOPIC', help: 'Select a topic', multiple: true },
-  group: { value: 'GROUP', help: 'Select a group', multiple: true },
-  'transactional-id': { value: 'ID', help: 'Select a transactional ID', multiple: true },
-  cluster: { help: 'Select the cluster' },
-  pattern: {
-    value: 'TYPE',
-    choices: ['literal', 'prefixed', 'match', 'any'],
-    help: 'Resource pattern type: literal or prefixed; to list or delete, also match or any',
-  },
-  host: { value: 'IP', help: 'Select a client address', multiple: true },
-}
-
-const spellings: OptionSet = {
+const spellings: Omit<OptionSet, 'options'> = {
   aliases: {
     '-p': '--principal',
     '-o': '--operation',
@@ -47,17 +22,17 @@ const spellings: OptionSet = {
 }
 
 export const aclCommands: readonly CommandForm[] = [
-  {
+  withOptions({
     words: 'acls',
     help: 'List the ACLs that match the options',
-    options: selection,
+    options: aclOptions,
     ...spellings,
     run: async (call) => (await operations()).listAcls(call),
-  },
-  {
+  }),
+  withOptions({
     words: 'acls create',
     help: 'Create an ACL for each principal, operation and resource (default: allow, literal, any host)',
-    options: selection,
+    options: aclOptions,
     ...spellings,
     examples: [
       [
@@ -66,12 +41,12 @@ export const aclCommands: readonly CommandForm[] = [
       ],
     ],
     run: async (call) => (await operations()).addAcls(call),
-  },
-  {
+  }),
+  withOptions({
     words: 'acls delete',
     help: "Delete the ACLs that 'samsa acls' lists with the same options",
-    options: selection,
+    options: aclOptions,
     ...spellings,
     run: async (call) => (await operations()).removeAcls(call),
-  },
+  }),
 ]

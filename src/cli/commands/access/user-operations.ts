@@ -10,6 +10,7 @@ import { byName } from '../../../admin/configs.js'
 import { systemRandom } from '../../../env/random.js'
 import { isScram, ScramMechanism, scramOfType } from '../../../security/sasl/scram/mechanism.js'
 import type { CommandContext, CommandOutput } from '../../context/command.js'
+import type { Value } from '../../parsing/options.js'
 import { UsageError } from '../../parsing/usage.js'
 import { inputLines } from '../../terminal/input-lines.js'
 import { cell, table } from '../../terminal/table.js'
@@ -27,7 +28,9 @@ export async function listUsers(call: CommandContext): Promise<CommandOutput> {
   return { json: { users }, lines: table(['USER', 'MECHANISMS'], rows) }
 }
 
-export async function createUser(call: CommandContext): Promise<CommandOutput> {
+export async function createUser(
+  call: CommandContext<{ password: Value; mechanism: Value }>,
+): Promise<CommandOutput> {
   const name = call.args[0]!
   const mechanisms = parseMechanisms(call.value('mechanism'))
   const password = call.value('password') ?? (await pipedPassword())

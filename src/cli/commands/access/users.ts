@@ -1,4 +1,4 @@
-import type { CommandForm } from '../../context/command.js'
+import { type CommandForm, withOptions } from '../../context/command.js'
 
 const operations = () => import('./user-operations.js')
 
@@ -8,7 +8,7 @@ export const userCommands: readonly CommandForm[] = [
     help: 'List the users that have SCRAM credentials',
     run: async (call) => (await operations()).listUsers(call),
   },
-  {
+  withOptions({
     words: 'users create',
     args: ['USER'],
     help: 'Create a SCRAM user, or change its password',
@@ -27,7 +27,7 @@ export const userCommands: readonly CommandForm[] = [
     aliases: { '--new-password': '--password', '-m': '--mechanism' },
     hints: { '--password': 'omit it to read the password from stdin' },
     run: async (call) => (await operations()).createUser(call),
-  },
+  }),
   {
     words: 'users delete',
     args: ['USER'],

@@ -3,7 +3,8 @@ import { registeredBrokers } from '../../../admin/registered-brokers.js'
 import { removeBroker, type VoterStatus } from '../../../admin/remove-node.js'
 import { addressText } from '../../../env/net/address-text.js'
 import { systemClock } from '../../../env/time/clock.js'
-import type { CommandContext, CommandForm } from '../../context/command.js'
+import { type CommandContext, type CommandForm, withOptions } from '../../context/command.js'
+import type { Value } from '../../parsing/options.js'
 import { UsageError } from '../../parsing/usage.js'
 import { table } from '../../terminal/table.js'
 
@@ -23,7 +24,7 @@ export const brokerCommands: readonly CommandForm[] = [
     help: 'List brokers with their partition counts, and check that each is reachable',
     run: listBrokers,
   },
-  {
+  withOptions({
     words: 'brokers empty',
     args: ['BROKER...'],
     help: 'Move all partitions off these brokers, including internal topics, and wait until done',
@@ -48,7 +49,7 @@ export const brokerCommands: readonly CommandForm[] = [
       const ids = emptying.brokers.join(', ')
       return { json: { moved }, lines: [`no partitions remain on ${ids}`] }
     },
-  },
+  }),
   {
     words: 'brokers remove',
     args: ['BROKER'],
@@ -98,7 +99,10 @@ export async function listBrokers(call: CommandContext) {
 }
 
 /** @throws UsageError */
-function parseDrainOptions(call: CommandContext, known: readonly number[]): DrainOptions {
+function parseDrainOptions(
+  call: CommandContext<{ to: Value; replicas: Value }>,
+  known: readonly number[],
+): DrainOptions {
   const brokers = call.args.flatMap((text) => parseBrokerIds(text, known))
   const others = known.filter((id) => !brokers.includes(id))
   const given = call.value('to')

@@ -2,14 +2,14 @@ import { byName } from '../../../admin/configs.js'
 import { describeCluster } from '../../../client/describe-cluster.js'
 import { requireNone } from '../../../protocol/errors.js'
 import { counted } from '../../../util/format.js'
-import type { CommandForm } from '../../context/command.js'
+import { type CommandForm, withOptions } from '../../context/command.js'
 import { cell, table } from '../../terminal/table.js'
 import { CONNECTION_OPTIONS } from '../common/common-options.js'
 import { listBrokers } from './brokers.js'
 
 const COLUMNS = ['TOPIC', 'PARTITIONS', 'REPLICAS', 'OFFLINE', 'UNDER-REPLICATED']
 
-export const clusterInfoCommand: CommandForm = {
+export const clusterInfoCommand: CommandForm = withOptions({
   words: 'cluster info',
   help: 'Show the ID, brokers, topics and unhealthy partitions of any Kafka cluster',
   options: CONNECTION_OPTIONS,
@@ -42,4 +42,4 @@ export const clusterInfoCommand: CommandForm = {
       lines: [head, '', ...listing.lines, '', ...table(COLUMNS, rows)],
     }
   },
-}
+})

@@ -2,7 +2,12 @@ import { withFailureNote } from '../../../admin/changes.js'
 import { byName, ConfigSource, configSourceName, describeConfigs } from '../../../admin/configs.js'
 import { ConfigResourceType } from '../../../metadata/config/resource.js'
 import type { KafkaOperations } from '../../../operations/kafka-operations.js'
-import type { CommandContext, CommandForm, CommandOutput } from '../../context/command.js'
+import {
+  type CommandContext,
+  type CommandForm,
+  type CommandOutput,
+  withOptions,
+} from '../../context/command.js'
 import { parseKeyValue, UsageError } from '../../parsing/usage.js'
 import { cell, table } from '../../terminal/table.js'
 
@@ -20,13 +25,13 @@ const STATIC_SOURCES: ReadonlySet<number> = new Set([
 ])
 
 export const configCommands: readonly CommandForm[] = [
-  {
+  withOptions({
     words: 'configs',
     args: ['KIND', 'NAME'],
     help: 'Show the dynamic configs of a resource. KIND is topic, broker or group; NAME is its name or ID.',
     options: { all: { help: 'Include defaults and static broker configs' } },
     run: (call) => configsOutput(call, call.has('all')),
-  },
+  }),
   {
     words: 'configs set',
     args: ['KIND', 'NAME', 'KEY=VALUE...'],

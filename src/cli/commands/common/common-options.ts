@@ -1,9 +1,10 @@
 // Options and spellings that are the same in every command.
 
-import type { CommandContext, CommandForm } from '../../context/command.js'
+import type { CommandForm, Reports } from '../../context/command.js'
 import { ALIAS_FILE } from '../../discovery/bootstrap.js'
 import { DEFAULT_ADDRESS } from '../../discovery/default-address.js'
-import type { OptionSet, Options, Spellings } from '../../parsing/options.js'
+import type { OptionSet, Options, Spellings, ValueName } from '../../parsing/options.js'
+import type { ParsedArguments } from '../../parsing/parser.js'
 
 const SHORT_OPTIONS: Readonly<Record<string, string>> = {
   bootstrap: 'b',
@@ -27,7 +28,7 @@ export function withShortOptions(form: CommandForm): CommandForm {
   return { ...form, options: Object.fromEntries(options) }
 }
 
-export const CONNECTION_OPTIONS: Options = {
+export const CONNECTION_OPTIONS = {
   bootstrap: {
     value: 'HOST:PORT',
     short: 'b',
@@ -37,7 +38,7 @@ export const CONNECTION_OPTIONS: Options = {
     value: 'FILE',
     help: 'Client properties file with TLS and SASL settings; not needed for a local broker started with --tls or --user',
   },
-}
+} satisfies Options
 
 export const COMMON_SPELLINGS: Omit<OptionSet, 'options'> = {
   aliases: {
@@ -55,7 +56,10 @@ export const COMMON_SPELLINGS: Omit<OptionSet, 'options'> = {
 export const TOPIC_ALIASES: Spellings = { '-t, --topic': 'TOPIC' }
 
 /** Warns about options that take one value, but were given several. */
-export function notifyRepeated(call: CommandContext, names: readonly string[]): void {
+export function notifyRepeated<O>(
+  call: ParsedArguments<O> & Reports,
+  names: readonly ValueName<O>[],
+): void {
   for (const name of names) {
     if (new Set(call.values(name)).size > 1) call.notify(`warning: only the last --${name} applies`)
   }

@@ -1,6 +1,6 @@
 import type { BrokerModel, Brokers } from '../../../harness/control/models.js'
 import type { Of } from '../../../http/schema.js'
-import type { CommandForm } from '../../context/command.js'
+import { type CommandContext, type CommandForm, withOptions } from '../../context/command.js'
 import { path } from '../../context/control-client.js'
 import { table } from '../../terminal/table.js'
 
@@ -27,12 +27,12 @@ export const clusterCommands: readonly CommandForm[] = [
     words: `cluster ${verb}`,
     args: ['BROKER'],
     help,
-    run: async ({ api, args: [id] }: Parameters<CommandForm['run']>[0]) => {
+    run: async ({ api, args: [id] }: CommandContext) => {
       const json = await api.post<Of<typeof BrokerModel>>(path`/brokers/${id!}/${verb}`)
       return { json, lines: brokerTable([json]) }
     },
   })),
-  {
+  withOptions({
     words: 'cluster isolate',
     args: ['NODE'],
     help: 'Isolate a node from the other nodes; clients can still reach it',
@@ -47,8 +47,8 @@ export const clusterCommands: readonly CommandForm[] = [
       json: await api.post('/network/isolate', { nodeId: Number(node), ways: value('ways') }),
       lines: [`isolated node ${node}`],
     }),
-  },
-  {
+  }),
+  withOptions({
     words: 'cluster degrade',
     help: 'Add latency or packet loss between nodes',
     options: {
@@ -66,7 +66,7 @@ export const clusterCommands: readonly CommandForm[] = [
       })
       return { json, lines: ['degraded the network'] }
     },
-  },
+  }),
   {
     words: 'cluster heal',
     help: 'Remove all isolation, latency and packet loss',

@@ -6,7 +6,7 @@ import type {
   Snapshots,
 } from '../../../harness/control/models.js'
 import type { Of } from '../../../http/schema.js'
-import type { CommandForm } from '../../context/command.js'
+import { type CommandForm, withOptions } from '../../context/command.js'
 import { hasControlUrl, path } from '../../context/control-client.js'
 import { findProject } from '../../discovery/project-discovery.js'
 import { UsageError } from '../../parsing/usage.js'
@@ -89,7 +89,7 @@ const MAX_LISTED = 10
 
 export const testDataCommands: readonly CommandForm[] = [
   seedCommand,
-  {
+  withOptions({
     words: 'reset',
     help: 'Restore the seeded state, stop all faults and clear the journal',
     options: {
@@ -99,7 +99,7 @@ export const testDataCommands: readonly CommandForm[] = [
       !has('undo')
         ? resetOutput('reset', await api.post('/reset'))
         : resetOutput('undone', await api.post('/reset/undo')),
-  },
+  }),
   {
     words: 'snapshot',
     help: 'Take a snapshot of topics, records and groups, kept until the broker stops',

@@ -7,7 +7,7 @@ import type {
 } from '../../../harness/control/models.js'
 import { parseFault } from '../../../harness/faults/fault-text.js'
 import type { Of } from '../../../http/schema.js'
-import type { CommandForm } from '../../context/command.js'
+import { type CommandForm, withOptions } from '../../context/command.js'
 import { path } from '../../context/control-client.js'
 import { UsageError } from '../../parsing/usage.js'
 import { cell, table } from '../../terminal/table.js'
@@ -55,7 +55,7 @@ export const faultCommands: readonly CommandForm[] = [
       return { json, lines: [`started a rebalance of ${json.members} members`] }
     },
   },
-  {
+  withOptions({
     words: 'faults evict',
     args: ['GROUP'],
     help: 'Remove members from a group, as a session timeout would',
@@ -71,8 +71,8 @@ export const faultCommands: readonly CommandForm[] = [
       )
       return { json, lines: [`evicted ${json.members} members`] }
     },
-  },
-  {
+  }),
+  withOptions({
     words: 'faults redeliver',
     args: ['GROUP'],
     help: 'Make a running group consume records again',
@@ -90,7 +90,7 @@ export const faultCommands: readonly CommandForm[] = [
       )
       return { json, lines: [`rewound ${json.partitions} partitions`] }
     },
-  },
+  }),
   {
     words: 'faults clear',
     help: 'Stop all faults',

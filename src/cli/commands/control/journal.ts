@@ -1,6 +1,6 @@
 import type { Entries, Entry, Warnings } from '../../../harness/control/models.js'
 import type { Of } from '../../../http/schema.js'
-import type { CommandContext, CommandForm } from '../../context/command.js'
+import { type CommandContext, type CommandForm, withOptions } from '../../context/command.js'
 import { hasControlUrl } from '../../context/control-client.js'
 import { tableWithNotes, timeText } from '../../terminal/table.js'
 import { escapeControls } from '../../terminal/terminal.js'
@@ -8,7 +8,7 @@ import { escapeControls } from '../../terminal/terminal.js'
 const DEFAULT_MAX_ENTRIES = 1000
 
 export const journalCommands: readonly CommandForm[] = [
-  {
+  withOptions({
     words: 'journal',
     help: 'List recent requests and their outcomes, oldest first; --json includes the bodies',
     options: {
@@ -36,7 +36,7 @@ export const journalCommands: readonly CommandForm[] = [
       if (json.entries.length === 0) explainEmptyResult(call)
       return { json, lines: journalTable(json.entries) }
     },
-  },
+  }),
   {
     words: 'journal warnings',
     help: 'List risky client behaviour, such as retries without idempotence, with its evidence',

@@ -1,6 +1,6 @@
-import type { CommandForm } from '../../context/command.js'
+import { type CommandForm, withOptions } from '../../context/command.js'
 
-export const seedCommand: CommandForm = {
+export const seedCommand: CommandForm = withOptions({
   words: 'seed',
   args: ['FILE...'],
   help: 'Load seed files or data files, like samsa start --seed; - reads a JSON seed from stdin',
@@ -11,4 +11,4 @@ export const seedCommand: CommandForm = {
     },
   },
   run: async (call) => (await import('./send-seeds.js')).sendSeeds(call),
-}
+})

@@ -18,9 +18,12 @@ import { addToMessage } from '../../../util/error-message.js'
 import { shellOption } from '../../../util/shell-quote.js'
 import type { CommandContext, CommandOutput } from '../../context/command.js'
 import { ControlApiError, type ControlClient, path } from '../../context/control-client.js'
+import type { Value } from '../../parsing/options.js'
 import { UsageError } from '../../parsing/usage.js'
 import { cell } from '../../terminal/table.js'
 import { inputBytes, printWarning } from '../../terminal/terminal.js'
+
+type SeedCall = CommandContext<{ topic: Value }>
 
 const MEDIA_TYPES: Readonly<Record<SeedFormat, string>> = {
   json: 'application/json',
@@ -45,7 +48,7 @@ interface SeedFile {
 }
 
 /** Runs `samsa seed`. */
-export async function sendSeeds(call: CommandContext): Promise<CommandOutput> {
+export async function sendSeeds(call: SeedCall): Promise<CommandOutput> {
   const { api, args } = call
   const seeds = await Promise.all(args.map((file) => readSeedFile(file, call)))
   const warnings: string[] = []
@@ -60,7 +63,7 @@ export async function sendSeeds(call: CommandContext): Promise<CommandOutput> {
 }
 
 /** @throws UsageError for an unknown format, TypeError for an unreadable file */
-async function readSeedFile(given: string, { value }: CommandContext): Promise<SeedFile> {
+async function readSeedFile(given: string, { value }: SeedCall): Promise<SeedFile> {
   const file = given === '-' ? STDIN_FILE : given
   const topic = value('topic') ?? topicIn(file)
   const control = value('control')?.replace(/[^/]*@/, 'USER:PASSWORD@')

@@ -1,9 +1,10 @@
 import { pause, systemClock } from '../../../env/time/clock.js'
 import type { BrokerModel, Entry } from '../../../harness/control/models.js'
 import type { Of } from '../../../http/schema.js'
-import type { CommandContext, CommandForm } from '../../context/command.js'
+import { type CommandContext, type CommandForm, withOptions } from '../../context/command.js'
 import { ControlApiError } from '../../context/control-client.js'
-import type { OptionSyntax } from '../../parsing/parser.js'
+import type { Value, ValueName } from '../../parsing/options.js'
+import type { OptionSyntax, ParsedArguments } from '../../parsing/parser.js'
 import { UsageError } from '../../parsing/usage.js'
 import { parseDuration } from '../../parsing/values.js'
 import { cell } from '../../terminal/table.js'
@@ -18,19 +19,22 @@ import { journalTable } from './journal.js'
 
 const DEFAULT_READY_MS = 30_000
 const READY_POLL_MS = 20
-const timeout: OptionSyntax = {
+const timeout = {
   value: 'TIME',
   help: 'Fail after this time, at most 4m (default: 10s)',
-}
-const skipped: OptionSyntax = { help: "Count records before a consumer's start as processed" }
+} satisfies OptionSyntax
+const skipped = {
+  help: "Count records before a consumer's start as processed",
+} satisfies OptionSyntax
 
 export const waitCommands: readonly CommandForm[] = [
-  {
+  withOptions({
     words: 'wait ready',
     help: 'Wait until the broker is ready; it need not have started yet',
     options: { timeout: { value: 'TIME', help: 'Fail after this time (default: 30s)' } },
     run: async (call) => {
-      const deadlineMs = systemClock.monotonicMs() + (parseTimeout(call) ?? DEFAULT_READY_MS)
+      const deadlineMs =
+        systemClock.monotonicMs() + (parseTime(call, 'timeout') ?? DEFAULT_READY_MS)
       for (;;) {
         try {
           return healthOutput(await call.api.get('/health'))
@@ -41,8 +45,8 @@ export const waitCommands: readonly CommandForm[] = [
         await pause(systemClock, READY_POLL_MS)
       }
     },
-  },
-  {
+  }),
+  withOptions({
     words: 'wait messages',
     args: ['TOPIC', '[COUNT]'],
     help: 'Wait for COUNT (default: 1) records in a topic and show them',
@@ -53,8 +57,8 @@ export const waitCommands: readonly CommandForm[] = [
       const condition = { topic, count: Number(count), ...recordQuery(call) }
       return recordsOutput(await waitFor(call, 'messages', condition))
     },
-  },
-  {
+  }),
+  withOptions({
     words: 'wait share-records',
     args: ['GROUP', '[COUNT]'],
     help: 'Wait for COUNT (default: 1) matching records in a share group',
@@ -65,8 +69,8 @@ export const waitCommands: readonly CommandForm[] = [
       const condition = { groupId, count: Number(count), ...shareRecordQuery(call) }
       return shareRecordsOutput(await waitFor(call, 'share-records', condition))
     },
-  },
-  {
+  }),
+  withOptions({
     words: 'wait group',
     args: ['GROUP'],
     help: 'Wait until a group exists',
@@ -83,8 +87,8 @@ export const waitCommands: readonly CommandForm[] = [
       }
       return groupOutput(await waitFor(call, 'group', condition))
     },
-  },
-  {
+  }),
+  withOptions({
     words: 'wait assignment',
     args: ['GROUP'],
     help: 'Wait until a group is assigned all partitions and fetches from them',
@@ -110,8 +114,8 @@ export const waitCommands: readonly CommandForm[] = [
       }
       return groupOutput(await waitFor(call, 'assignment', condition))
     },
-  },
-  {
+  }),
+  withOptions({
     words: 'wait commit',
     args: ['GROUP', 'TOPIC'],
     help: 'Wait until a group commits an offset for a topic',
@@ -130,8 +134,8 @@ export const waitCommands: readonly CommandForm[] = [
       }
       return offsetOutput(await waitFor(call, 'commit', condition))
     },
-  },
-  {
+  }),
+  withOptions({
     words: 'wait processed',
     args: ['GROUP', '[TOPIC]'],
     help: 'Wait until a group has processed and committed all records',
@@ -142,8 +146,8 @@ export const waitCommands: readonly CommandForm[] = [
       const json = await waitFor(call, 'processed', { groupId, topic, allowSkipped })
       return { json, lines: [`${cell(groupId)} has processed ${cell(topic ?? 'everything')}`] }
     },
-  },
-  {
+  }),
+  withOptions({
     words: 'wait idle',
     help: 'Wait until all groups with members have no lag and no transaction is open',
     options: {
@@ -158,13 +162,13 @@ export const waitCommands: readonly CommandForm[] = [
       const groups = named.length > 0 || call.has('without-groups') ? named : undefined
       const json = await waitFor(call, 'idle', {
         groups,
-        settleMs: parseTimeout(call, 'settle'),
+        settleMs: parseTime(call, 'settle'),
         allowSkipped: call.has('allow-skipped'),
       })
       return { json, lines: ['the application is idle'] }
     },
-  },
-  {
+  }),
+  withOptions({
     words: 'wait request',
     args: ['API'],
     help: 'Wait for a response to this Kafka API; earlier requests count',
@@ -183,8 +187,8 @@ export const waitCommands: readonly CommandForm[] = [
       })
       return { json, lines: journalTable([json]) }
     },
-  },
-  {
+  }),
+  withOptions({
     words: 'wait fault',
     args: ['ID'],
     help: 'Wait until a fault fires and show it',
@@ -195,8 +199,8 @@ export const waitCommands: readonly CommandForm[] = [
       const condition = { id: Number(id), hits: call.integer('hits') }
       return faultOutput(await waitFor(call, 'fault', condition))
     },
-  },
-  {
+  }),
+  withOptions({
     words: 'wait in-sync',
     args: ['[TOPIC]'],
     help: 'Wait until all replicas of the cluster or a topic are in sync',
@@ -205,8 +209,8 @@ export const waitCommands: readonly CommandForm[] = [
       json: await waitFor(call, 'in-sync', { topic: call.args[0] }),
       lines: ['all replicas are in sync'],
     }),
-  },
-  {
+  }),
+  withOptions({
     words: 'wait leader',
     args: ['TOPIC'],
     help: 'Wait until a partition has a leader and show it',
@@ -224,15 +228,19 @@ export const waitCommands: readonly CommandForm[] = [
       const json = await waitFor<Of<typeof BrokerModel>>(call, 'leader', condition)
       return { json, lines: brokerTable([json]) }
     },
-  },
+  }),
 ]
 
-function waitFor<T>(call: CommandContext, condition: string, body: object): Promise<T> {
-  return call.api.post(`/wait/${condition}`, { ...body, timeoutMs: parseTimeout(call) })
+function waitFor<T>(
+  call: CommandContext<{ timeout: Value }>,
+  condition: string,
+  body: object,
+): Promise<T> {
+  return call.api.post(`/wait/${condition}`, { ...body, timeoutMs: parseTime(call, 'timeout') })
 }
 
 /** @throws UsageError */
-function parseTimeout(call: CommandContext, option = 'timeout'): number | undefined {
+function parseTime<O>(call: ParsedArguments<O>, option: ValueName<O>): number | undefined {
   const text = call.value(option)
   if (text === undefined) return undefined
   const expected = 'expected a duration such as 500ms, 30s or 2m'

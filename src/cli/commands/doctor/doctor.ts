@@ -25,6 +25,7 @@ import { describeChanges } from '../../discovery/project-changes.js'
 import { paintFor } from '../../terminal/paint.js'
 import { terminalColumns } from '../../terminal/terminal.js'
 import { diagnosisLines } from './lines.js'
+import type { DoctorCall } from './options.js'
 import { connectionError, describeServer } from './probes.js'
 import { select } from './selection.js'
 
@@ -39,7 +40,7 @@ interface DoctorReport extends Diagnosis {
   readonly source: 'broker' | 'admin'
 }
 
-export async function runDoctor(call: CommandContext): Promise<CommandOutput> {
+export async function runDoctor(call: DoctorCall): Promise<CommandOutput> {
   const usesControl =
     call.value('bootstrap') === undefined && hasControlUrl(call.value('control'), call.environment)
   const selectors = SELECTOR_KINDS.flatMap((kind) =>

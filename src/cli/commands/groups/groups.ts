@@ -18,8 +18,14 @@ import {
 } from '../../../protocol/topic-partition.js'
 import { counted, listed } from '../../../util/format.js'
 import { mapInBatches } from '../../../util/map-in-batches.js'
-import type { CommandContext, CommandForm, CommandOutput } from '../../context/command.js'
+import {
+  type CommandContext,
+  type CommandForm,
+  type CommandOutput,
+  withOptions,
+} from '../../context/command.js'
 import { ControlOperations } from '../../context/control-operations.js'
+import type { Flag, Value } from '../../parsing/options.js'
 import { isUnsignedInteger, parseKeyValue, UsageError } from '../../parsing/usage.js'
 import { listOf, parsePosition, resemblesTimestamp } from '../../parsing/values.js'
 import { cell, partitionsText, table, tableWithNotes, timeText } from '../../terminal/table.js'
@@ -32,15 +38,18 @@ const MAX_LISTED = 3
 const GROUP_ALIASES = { '-g, --group': 'GROUP' }
 const LAG_OPTION = { lag: { help: 'Include the lag also in a pipe and in JSON' } }
 
+type LagCall = CommandContext<typeof LAG_OPTION>
+type ResetCall = CommandContext<{ to: Value; topic: Value; partition: Value; 'dry-run': Flag }>
+
 export const groupCommands: readonly CommandForm[] = [
-  {
+  withOptions({
     words: 'groups',
     help: 'List groups with their lag',
     options: LAG_OPTION,
     aliases: { '--list': '' },
     run: listGroups,
-  },
-  {
+  }),
+  withOptions({
     words: 'groups describe',
     args: ['GROUP'],
     help: 'Show the members of a group, their assignments and the lag',
@@ -51,15 +60,15 @@ export const groupCommands: readonly CommandForm[] = [
         'use samsa groups offsets GROUP [--topic TOPIC]',
     },
     run: describeGroup,
-  },
-  {
+  }),
+  withOptions({
     words: 'groups offsets',
     args: ['GROUP'],
     help: 'Show committed offsets and lag',
     options: { topic: { value: 'TOPIC', help: 'Show only this topic' } },
     aliases: GROUP_ALIASES,
     run: showOffsets,
-  },
+  }),
   {
     words: 'groups commit',
     args: ['GROUP', 'TOPIC=OFFSET...'],
@@ -74,7 +83,7 @@ export const groupCommands: readonly CommandForm[] = [
       return commitOutput(json, `committed ${commits.join(' ')} for group ${group}`)
     },
   },
-  {
+  withOptions({
     words: 'groups reset',
     args: ['GROUP'],
     help: 'Reset the offsets of an empty group',
@@ -105,7 +114,7 @@ export const groupCommands: readonly CommandForm[] = [
         'use samsa groups commit GROUP TOPIC:PARTITION=OFFSET...',
     },
     run: resetOffsets,
-  },
+  }),
   {
     words: 'groups delete',
     args: ['GROUP'],
@@ -119,7 +128,7 @@ export const groupCommands: readonly CommandForm[] = [
   },
 ]
 
-async function listGroups(call: CommandContext): Promise<CommandOutput> {
+async function listGroups(call: LagCall): Promise<CommandOutput> {
   const json = await (await call.operations()).groups()
   await warnIfIncomplete(call, 'groups', json.missing)
   const names = ['GROUP', 'TYPE', 'STATE', 'MEMBERS']
@@ -135,7 +144,7 @@ async function listGroups(call: CommandContext): Promise<CommandOutput> {
 }
 
 /** The lag takes further requests, which would slow down a script, and could use up the faults of a test. */
-const showsLag = ({ has, isTerminal = false }: CommandContext): boolean =>
+const showsLag = ({ has, isTerminal = false }: LagCall): boolean =>
   has('lag') || (isTerminal && !has('json'))
 
 /** Warns if the lag is only an upper bound: no Kafka request reveals where a consumer started. */
@@ -176,7 +185,7 @@ async function tryOffsets(
 const shownLag = (report: Of<typeof CommittedOffsets>): number | null =>
   partitionLags(report).length === 0 ? null : report.lag
 
-async function describeGroup(call: CommandContext): Promise<CommandOutput> {
+async function describeGroup(call: LagCall): Promise<CommandOutput> {
   const group = await (await call.operations()).group(call.args[0]!)
   const { lines } = groupOutput(group)
   if (!showsLag(call)) return { json: group, lines }
@@ -190,7 +199,7 @@ async function describeGroup(call: CommandContext): Promise<CommandOutput> {
   }
 }
 
-async function showOffsets(call: CommandContext): Promise<CommandOutput> {
+async function showOffsets(call: CommandContext<{ topic: Value }>): Promise<CommandOutput> {
   const groupId = call.args[0]!
   notifyRepeated(call, ['topic'])
   const operations = await call.operations()
@@ -204,7 +213,7 @@ async function showOffsets(call: CommandContext): Promise<CommandOutput> {
   return offsetsOutput(report)
 }
 
-async function resetOffsets(call: CommandContext): Promise<CommandOutput> {
+async function resetOffsets(call: ResetCall): Promise<CommandOutput> {
   const [groupId, to] = [call.args[0]!, call.value('to')]
   if (to === undefined) throw new UsageError('--to PLACE is required')
   const offsets = await newOffsets(call, parsePosition('to', to, call.clock.now()))
@@ -235,7 +244,7 @@ interface NewOffset extends TopicPartition {
 }
 
 /** Resolves a position in the selected topics, or else in those with committed offsets. */
-async function newOffsets(call: CommandContext, position: Position): Promise<NewOffset[]> {
+async function newOffsets(call: ResetCall, position: Position): Promise<NewOffset[]> {
   const named = listOf(call.values('topic'))
   const only = listOf(call.values('partition')).map(parsePartition)
   if (named.length > 0 && call.written.includes('--all-topics')) {

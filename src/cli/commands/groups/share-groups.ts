@@ -1,24 +1,24 @@
 import type { Expired, ShareRecords } from '../../../harness/control/models.js'
 import type { Of } from '../../../http/schema.js'
 import { DEFAULT_MAX_RECORDS } from '../../../operations/models.js'
-import type { CommandForm } from '../../context/command.js'
+import { type CommandContext, type CommandForm, withOptions } from '../../context/command.js'
 import { path } from '../../context/control-client.js'
 import type { Options } from '../../parsing/parser.js'
 import { cell, table } from '../../terminal/table.js'
 
-const partitionOptions: Options = {
+const partitionOptions = {
   topic: { value: 'TOPIC', help: 'Select only this topic' },
   partition: { value: 'N', help: 'Select only this partition' },
-}
+} satisfies Options
 
 /** Options that select the records of a share group. */
-export const shareRecordOptions: Options = {
+export const shareRecordOptions = {
   ...partitionOptions,
   state: { value: 'STATE', help: 'Select by state: available, acquired, acknowledged or archived' },
   delivered: { value: 'N', help: 'Select records delivered at least N times' },
-}
+} satisfies Options
 
-export const shareRecordQuery = (call: Parameters<CommandForm['run']>[0]) => ({
+export const shareRecordQuery = (call: CommandContext<typeof shareRecordOptions>) => ({
   topic: call.value('topic'),
   partition: call.integer('partition'),
   state: call.value('state'),
@@ -26,7 +26,7 @@ export const shareRecordQuery = (call: Parameters<CommandForm['run']>[0]) => ({
 })
 
 export const shareGroupCommands: readonly CommandForm[] = [
-  {
+  withOptions({
     words: 'groups records',
     args: ['GROUP'],
     help: 'Show the record states of a share group (needs the control API)',
@@ -46,8 +46,8 @@ export const shareGroupCommands: readonly CommandForm[] = [
       }
       return shareRecordsOutput(json)
     },
-  },
-  {
+  }),
+  withOptions({
     words: 'groups expire-locks',
     args: ['GROUP'],
     help: 'Expire the acquisition locks of a share group (needs the control API)',
@@ -61,7 +61,7 @@ export const shareGroupCommands: readonly CommandForm[] = [
       )
       return { json, lines: [`expired ${json.expired} locks`] }
     },
-  },
+  }),
 ]
 
 export function shareRecordsOutput(json: Of<typeof ShareRecords>) {

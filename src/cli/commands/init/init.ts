@@ -9,7 +9,7 @@ import { memoryStorage } from '../../../harness/seed/seed-storage.js'
 import { SchemaRegistry } from '../../../schema-registry/registry.js'
 import { RemoteSchemas } from '../../../schema-registry/remote-schemas.js'
 import { counted } from '../../../util/format.js'
-import type { CommandContext, CommandOutput } from '../../context/command.js'
+import type { CommandOutput } from '../../context/command.js'
 import { LazyConnections } from '../../context/connections.js'
 import { registryUrl } from '../../context/schema-store.js'
 import { findProjectFile, PROJECT_FILE } from '../../discovery/project-discovery.js'
@@ -18,6 +18,7 @@ import { startTrial } from '../../start/trial-start.js'
 import { escapeControls } from '../../terminal/terminal.js'
 import { type CopiedSchemas, copySchemas, type SubjectSelection } from './copy-schemas.js'
 import { type CopiedTopics, copyTopics } from './copy-topics.js'
+import type { InitCall } from './options.js'
 
 const INSTALLED_SCHEMA = 'node_modules/samsa/docs/samsa.schema.json'
 
@@ -52,23 +53,23 @@ interface Draft {
 }
 
 /** Runs `samsa init`. */
-export async function init(call: CommandContext): Promise<CommandOutput> {
-  const dependent = ['schema-registry', 'topics', 'command-config'].find(call.has)
-  if (dependent && !call.has('from')) throw new UsageError(`--${dependent} requires --from`)
+export async function init(call: InitCall): Promise<CommandOutput> {
+  const dependent = (['schema-registry', 'topics', 'command-config'] as const).find(call.isGiven)
+  if (dependent && !call.isGiven('from')) throw new UsageError(`--${dependent} requires --from`)
   if (call.value('from') === '') throw new UsageError('--from must not be empty')
   if (call.has('print-schema')) {
-    if (call.has('from')) throw new UsageError('--print-schema cannot be used with --from')
+    if (call.isGiven('from')) throw new UsageError('--print-schema cannot be used with --from')
     return { json: PROJECT_SCHEMA, lines: [JSON.stringify(PROJECT_SCHEMA, null, 2)] }
   }
   requireAbsent(findProjectFile() ?? PROJECT_FILE)
-  const { body, files, summary, notes }: Draft = call.has('from')
+  const { body, files, summary, notes }: Draft = call.isGiven('from')
     ? await copyCluster(call)
     : { body: EXAMPLE, files: new Map(), summary: 'an example topic', notes: [] }
   const isInstalled = namedPathType(INSTALLED_SCHEMA) !== undefined
   const modeline = isInstalled ? `# yaml-language-server: $schema=${INSTALLED_SCHEMA}\n` : ''
   const all = new Map([...files, [PROJECT_FILE, modeline + HEADER + body]])
   for (const path of all.keys()) requireAbsent(path)
-  if (call.has('from')) await requireStartable(all)
+  if (call.isGiven('from')) await requireStartable(all)
   const writes = [...all].map(([name, text]) => ({
     name,
     apply: async () => writeNewFile(name, text),
@@ -109,7 +110,7 @@ function requireAbsent(path: string): void {
   )
 }
 
-async function copyCluster(call: CommandContext): Promise<Draft> {
+async function copyCluster(call: InitCall): Promise<Draft> {
   const url = call.value('schema-registry')
   const registry = url === undefined ? undefined : new RemoteSchemas(registryUrl(url))
   const { topics, ...source } = await readTopics(call)
@@ -124,7 +125,7 @@ async function copyCluster(call: CommandContext): Promise<Draft> {
   }
   const copied = await readSchemas(registry, {
     topics: [...topics.keys()],
-    isFiltered: call.has('topics'),
+    isFiltered: call.isGiven('topics'),
   })
   const [first, ...later] = schemaSections(copied)
   const seed = { topics, ...first }
@@ -174,15 +175,19 @@ function schemaSections({
   return sections
 }
 
-async function readTopics({ has, value, environment }: CommandContext): Promise<CopiedTopics> {
+async function readTopics({ isGiven, value, environment }: InitCall): Promise<CopiedTopics> {
   const pattern = topicPattern(value('topics') ?? '.*')
   const source = new LazyConnections(
     (name) => value(name === 'bootstrap' ? 'from' : name),
     environment,
   )
   try {
-    const copied = await copyTopics((await source.kafka()).brokers, pattern, has('schema-registry'))
-    if (copied.topics.size > 0 || !has('topics')) return copied
+    const copied = await copyTopics(
+      (await source.kafka()).brokers,
+      pattern,
+      isGiven('schema-registry'),
+    )
+    if (copied.topics.size > 0 || !isGiven('topics')) return copied
     throw new Error(
       `--topics ${value('topics')} matches no topic. It is a regular expression for the whole name, such as 'shop.*'`,
     )

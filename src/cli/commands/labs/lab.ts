@@ -1,5 +1,11 @@
 import { type Chapter, type Lab, resolveSettings, type Settings } from '../../../labs/lab.js'
-import type { CommandContext, CommandForm, CommandOutput } from '../../context/command.js'
+import {
+  type CommandContext,
+  type CommandForm,
+  type CommandOutput,
+  withOptions,
+} from '../../context/command.js'
+import type { Flag, Value } from '../../parsing/options.js'
 import { suggestion, UsageError } from '../../parsing/usage.js'
 import { inputLines } from '../../terminal/input-lines.js'
 import { paintFor } from '../../terminal/paint.js'
@@ -7,7 +13,7 @@ import { table } from '../../terminal/table.js'
 import { isStdinTerminal, isStdoutTerminal } from '../../terminal/terminal.js'
 
 export const labCommands: readonly CommandForm[] = [
-  {
+  withOptions({
     words: 'lab',
     args: ['[LAB]'],
     help: 'List experiments that show how Kafka works, or run one on a temporary cluster',
@@ -19,7 +25,8 @@ export const labCommands: readonly CommandForm[] = [
       const [name] = call.args
       // Loaded on demand, because other commands do not need them.
       const { course } = await import('../../../labs/terminal/index.js')
-      if (name === undefined && call.has('set')) throw new UsageError('--set requires a lab name')
+      if (name === undefined && call.isGiven('set'))
+        throw new UsageError('--set requires a lab name')
       if (name === undefined) return list(course)
       const labs = course.flatMap((chapter) => chapter.labs)
       const lab = labs.find((each) => each.name === name)
@@ -27,7 +34,7 @@ export const labCommands: readonly CommandForm[] = [
       const names = labs.map((each) => each.name)
       throw new UsageError(`unknown lab '${name}'${suggestion(name, names)}`)
     },
-  },
+  }),
 ]
 
 function list(course: readonly Chapter<Lab>[]): CommandOutput {
@@ -60,7 +67,10 @@ function parseSettings(lab: Lab, pairs: readonly string[]): Settings {
   }
 }
 
-async function run(lab: Lab, call: CommandContext): Promise<CommandOutput> {
+async function run(
+  lab: Lab,
+  call: CommandContext<{ set: Value; 'no-wait': Flag }>,
+): Promise<CommandOutput> {
   const { has, print, environment } = call
   const settings = parseSettings(lab, call.values('set'))
   const { runLab } = await import('../../../labs/run-lab.js')

@@ -9,11 +9,12 @@ import { ServerSignals } from '../../../env/process/signals.js'
 import { gunzipSync } from '../../../env/zlib.js'
 import { LIMITS } from '../../../harness/control/control-server.js'
 import type { CommandContext, CommandOutput } from '../../context/command.js'
+import type { Flag } from '../../parsing/options.js'
 
 /** Serves the playground on the loopback addresses until the process is interrupted. */
 export async function serveSite(
   port: number,
-  { has, print }: CommandContext,
+  { has, print }: CommandContext<{ 'no-browser': Flag }>,
 ): Promise<CommandOutput> {
   const files = playgroundFiles()
   const handler = playgroundServer('', () => files)

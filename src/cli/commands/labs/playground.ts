@@ -1,10 +1,10 @@
-import type { CommandForm } from '../../context/command.js'
+import { type CommandForm, withOptions } from '../../context/command.js'
 import { UsageError } from '../../parsing/usage.js'
 
 const MAX_PORT = 65_535
 
 export const playgroundCommands: readonly CommandForm[] = [
-  {
+  withOptions({
     words: 'playground',
     help: 'Open a Kafka course and sandbox whose cluster runs in the browser',
     options: {
@@ -22,5 +22,5 @@ export const playgroundCommands: readonly CommandForm[] = [
       const url = await writeSite(directory)
       return { json: { url }, lines: [url] }
     },
-  },
+  }),
 ]

@@ -2,7 +2,12 @@ import { currentDirectory } from '../../../env/disk/absolute-path.js'
 import { NodeDisk } from '../../../env/disk/node-disk.js'
 import { pause, systemClock } from '../../../env/time/clock.js'
 import { withAdvice } from '../../../util/error-message.js'
-import type { CommandContext, CommandForm, CommandOutput } from '../../context/command.js'
+import {
+  type CommandContext,
+  type CommandForm,
+  type CommandOutput,
+  withOptions,
+} from '../../context/command.js'
 import {
   type BrokerRecord,
   dataDirectoriesOf,
@@ -33,7 +38,7 @@ const FOLLOW_POLL_MS = 200
 const READ_BYTES = 64 * 1024
 
 export const backgroundCommands: readonly CommandForm[] = [
-  {
+  withOptions({
     words: 'up',
     help: "Run this project's broker in the background, or restart it if its files, SAMSA_PROFILE or the release of samsa have changed. The project file can be in a parent directory. Without one, the broker has Kafka's defaults. A start that would delete stored records is refused.",
     options: {
@@ -51,7 +56,7 @@ export const backgroundCommands: readonly CommandForm[] = [
         'samsa up reads its options from samsa.config.yaml and samsa.config.override.yaml',
     },
     run: (call) => inTurn(call, async (project) => (await import('./up/up.js')).up(call, project)),
-  },
+  }),
   {
     words: 'down',
     help: "Stop this project's background broker, and keep its data",
@@ -69,7 +74,7 @@ export const backgroundCommands: readonly CommandForm[] = [
     help: 'Stop a background broker',
     run: (call) => (currentDirectory() ? inTurn(call, () => stop(call)) : stop(call)),
   },
-  {
+  withOptions({
     words: 'logs',
     args: ['[PORT]'],
     help: 'Print the log of a background broker',
@@ -90,7 +95,7 @@ export const backgroundCommands: readonly CommandForm[] = [
       }
       return { json: undefined, lines: log.rest }
     },
-  },
+  }),
 ]
 
 const backgroundBrokers = async (environment: Environment): Promise<readonly BrokerRecord[]> =>

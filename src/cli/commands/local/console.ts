@@ -1,6 +1,6 @@
 import { openInBrowser } from '../../../env/process/child-processes.js'
 import { CONSOLE_PATH } from '../../../harness/control/endpoint.js'
-import type { CommandContext, CommandForm } from '../../context/command.js'
+import { type CommandContext, type CommandForm, withOptions } from '../../context/command.js'
 import { controlUrl, hasControlUrl } from '../../context/control-client.js'
 import { bootstrapAddresses } from '../../discovery/bootstrap.js'
 import type { BrokerState } from '../../discovery/broker-record.js'
@@ -14,7 +14,7 @@ import { UsageError } from '../../parsing/usage.js'
 type ControlOptions = Readonly<Record<string, string | undefined>>
 
 export const consoleCommands: readonly CommandForm[] = [
-  {
+  withOptions({
     words: 'console',
     help: 'Open the web console of a local samsa broker in the browser',
     options: {
@@ -37,7 +37,7 @@ export const consoleCommands: readonly CommandForm[] = [
       const opened = `${origin}${pathname} is open in your browser`
       return { json: { url }, lines: [isOpened ? opened : url] }
     },
-  },
+  }),
 ]
 
 /** @throws Error if no console is found */
@@ -64,9 +64,9 @@ async function locateConsole(call: CommandContext): Promise<string> {
  * @throws UsageError if there is no such broker
  */
 export async function localControlOptions(call: CommandContext): Promise<ControlOptions> {
-  const { has, value, environment } = call
-  if (has('control')) return {}
-  if (hasControlUrl(undefined, environment) && !has('bootstrap')) return {}
+  const { isGiven, value, environment } = call
+  if (isGiven('control')) return {}
+  if (hasControlUrl(undefined, environment) && !isGiven('bootstrap')) return {}
   const { bootstrap: text, broker } = await call.target(value('bootstrap'))
   const url = broker ? broker.state.consoleUrl : await findOldConsole(text, environment)
   if (url === undefined && broker?.state.controlUrl) return controlOptionsOf(broker.state, call)

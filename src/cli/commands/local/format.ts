@@ -2,11 +2,16 @@ import { NodeDisk } from '../../../env/disk/node-disk.js'
 import { randomUuid, systemRandom } from '../../../env/random.js'
 import { systemClock } from '../../../env/time/clock.js'
 import { shellOption } from '../../../util/shell-quote.js'
-import type { CommandContext, CommandForm, CommandOutput } from '../../context/command.js'
+import {
+  type CommandContext,
+  type CommandForm,
+  type CommandOutput,
+  withOptions,
+} from '../../context/command.js'
 import type { Options } from '../../parsing/parser.js'
 import { UsageError } from '../../parsing/usage.js'
 
-const OPTIONS: Options = {
+const OPTIONS = {
   config: {
     short: 'c',
     value: 'FILE',
@@ -56,10 +61,12 @@ const OPTIONS: Options = {
     short: 'g',
     help: 'Skip directories that are already formatted',
   },
-}
+} satisfies Options
+
+const QUORUM_MODES = ['standalone', 'initial-controllers', 'no-initial-controllers'] as const
 
 export const formatCommands: readonly CommandForm[] = [
-  {
+  withOptions({
     words: 'format',
     help: "Format a node's data directories for samsa or Apache Kafka, like kafka-storage format. For a single node, samsa start does this automatically.",
     options: OPTIONS,
@@ -79,19 +86,21 @@ export const formatCommands: readonly CommandForm[] = [
       ],
     ],
     run: format,
-  },
+  }),
 ]
 
-async function format(call: CommandContext): Promise<CommandOutput> {
-  const { has, value, values, environment } = call
+async function format(call: CommandContext<typeof OPTIONS>): Promise<CommandOutput> {
+  const { has, isGiven, value, values, environment } = call
   // Loaded on demand, because other commands do not need them.
   const { nodeStorage } = await import('../../storage/node-storage.js')
   const { formatStorage } = await import('../../storage/format.js')
   const { storedClusterId } = await import('../../storage/log-directories.js')
-  const modes = ['standalone', 'initial-controllers', 'no-initial-controllers'].filter(has)
+  const modes = QUORUM_MODES.filter(isGiven)
   if (modes.length > 1) throw new UsageError(`--${modes[0]} cannot be used with --${modes[1]}`)
   const node = [
-    ...['config', 'data-dir'].flatMap((name) => (has(name) ? [`--${name}`, value(name)!] : [])),
+    ...(['config', 'data-dir'] as const).flatMap((name) =>
+      isGiven(name) ? [`--${name}`, value(name)!] : [],
+    ),
     ...values('set').flatMap((setting) => ['--set', setting]),
   ]
   const disk = new NodeDisk()

@@ -14,10 +14,8 @@ import {
   TypeMismatches,
   unquoted,
 } from '../../../record-io/display/record-filter.js'
-import type { ParsedArguments } from '../../parsing/parser.js'
 import { withUsageErrors } from '../../parsing/usage.js'
-
-export const FILTER_OPTIONS = ['key', 'search', 'filter', 'key-filter']
+import type { FilterOption, ReadCall } from './options.js'
 
 export interface CommandFilters {
   readonly conditions: readonly Condition[]
@@ -27,31 +25,31 @@ export interface CommandFilters {
   readonly byteConditions: readonly ByteCondition[]
 }
 
+interface CompiledFilter {
+  readonly condition: Condition
+  readonly filter: RecordFilter
+}
+
 /** @throws UsageError */
-export function commandFilters(call: Pick<ParsedArguments, 'values'>): CommandFilters {
+export function commandFilters({ values }: Pick<ReadCall, 'values'>): CommandFilters {
   const mismatches = new TypeMismatches()
-  const fieldsOf = (option: string, place: 'json' | 'key json') =>
-    call.values(option).map((text) =>
+  const fieldsOf = (option: FilterOption, place: 'json' | 'key json'): CompiledFilter[] =>
+    values(option).map((text) =>
       withUsageErrors(`--${option} ${text}`, () => {
         const condition = parseCondition(place, text)
         return { condition, filter: recordFilter([condition], mismatches) }
       }),
     )
-  const keys = call
-    .values('key')
-    .slice(-1)
-    .map((text) => {
-      const condition: Condition = { place: 'key', operator: 'is', text }
-      return { condition, filter: keyFilter(text) }
-    })
-  const searches = call.values('search').map((text) => {
-    const condition: Condition = { place: 'any', operator: 'contains', text }
-    return { condition, filter: recordFilter([condition]) }
-  })
-  const fields = [...fieldsOf('filter', 'json'), ...fieldsOf('key-filter', 'key json')]
-  const all = [...keys, ...searches, ...fields]
+  const compiled: Record<FilterOption, readonly CompiledFilter[]> = {
+    key: values('key').slice(-1).map(keyFilter),
+    search: values('search').map(searchFilter),
+    filter: fieldsOf('filter', 'json'),
+    'key-filter': fieldsOf('key-filter', 'key json'),
+  }
+  const all = Object.values(compiled).flat()
+  const fields = [...compiled.filter, ...compiled['key-filter']]
   const byteConditions = [
-    ...[...keys, ...searches].map(({ condition }) => textCondition(condition.text!)),
+    ...[...compiled.key, ...compiled.search].map(({ condition }) => textCondition(condition.text!)),
     // The first field can report a mismatch in a record that fails only a later one.
     ...fields.slice(0, 1).map(({ condition }) => fieldCondition(condition, mismatches)),
   ]
@@ -63,7 +61,13 @@ export function commandFilters(call: Pick<ParsedArguments, 'values'>): CommandFi
   }
 }
 
-const keyFilter =
-  (key: string): RecordFilter =>
-  (data, decoded) =>
-    key === data.key?.toString() || (decoded?.key !== undefined && key === unquoted(decoded.key))
+const keyFilter = (key: string): CompiledFilter => ({
+  condition: { place: 'key', operator: 'is', text: key },
+  filter: (data, decoded) =>
+    key === data.key?.toString() || (decoded?.key !== undefined && key === unquoted(decoded.key)),
+})
+
+function searchFilter(text: string): CompiledFilter {
+  const condition: Condition = { place: 'any', operator: 'contains', text }
+  return { condition, filter: recordFilter([condition]) }
+}

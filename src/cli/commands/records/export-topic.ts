@@ -15,27 +15,40 @@ import { addToMessage } from '../../../util/error-message.js'
 import { counted } from '../../../util/format.js'
 import type { CommandContext, CommandOutput } from '../../context/command.js'
 import { openSchemaStore } from '../../context/schema-store.js'
+import { type OptionName, optionNames } from '../../parsing/options.js'
 import { UsageError } from '../../parsing/usage.js'
 import { Progress } from '../../terminal/progress.js'
 import { cell } from '../../terminal/table.js'
 import { errorLine, escapeJson } from '../../terminal/terminal.js'
-import { localSchemaOptions } from '../common/record-options.js'
-import { FILTER_OPTIONS } from './command-filters.js'
 import { ExportText } from './export-text.js'
+import { exportOptions, FILTER_OPTIONS, localSchemaOptions } from './options.js'
 import type { RecordPrinter } from './record-printer.js'
 import { parseRange, reportMistakes } from './record-range.js'
 import { selectRecords } from './record-reader.js'
 import { openReader, openTransactionsIn, resolveRanges, type TopicRanges } from './topic-ranges.js'
 
+type ExportCall = CommandContext<typeof exportOptions>
+
 /** Maximum number of characters per write, apart from the last line. */
 const CHUNK_LENGTH = 8_000_000
 const STDOUT_NAMES = ['-', '/dev/stdout', '/dev/fd/1']
-const SELECTION_OPTIONS = [...FILTER_OPTIONS, 'from', 'max', 'last', 'uncommitted']
+/** The options that {@link readAll} supports. Any other one needs the reader of `samsa records`. */
+const WHOLE_RANGE_OPTIONS: readonly OptionName<typeof exportOptions>[] = [
+  'partition',
+  'until',
+  'by-position',
+  'schema-registry',
+  'skip-schemas',
+  'on-corrupt',
+]
+const SELECTION_OPTIONS = optionNames(exportOptions).filter(
+  (name) => !WHOLE_RANGE_OPTIONS.includes(name),
+)
 
 type Write = (lines: readonly ExportedLine[]) => Promise<void>
 
 /** Runs `samsa export`. */
-export async function exportTopic(call: CommandContext): Promise<CommandOutput> {
+export async function exportTopic(call: ExportCall): Promise<CommandOutput> {
   const [topic, file = '-'] = call.args as [string, string?]
   checkOptions(call, file)
   const warnings: string[] = []
@@ -79,7 +92,7 @@ export async function exportTopic(call: CommandContext): Promise<CommandOutput> 
     exitProcess(exitCode)
   })
   try {
-    const read = SELECTION_OPTIONS.some((name) => call.has(name)) ? readSelection : readAll
+    const read = SELECTION_OPTIONS.some(call.isGiven) ? readSelection : readAll
     await read({ reader, ranges }, write, call)
     await text.finish()
     replacement?.commit()
@@ -110,7 +123,7 @@ export async function exportTopic(call: CommandContext): Promise<CommandOutput> 
 const encoded = (file: string, part: string): string | Buffer =>
   /\.gz$/i.test(file) ? gzipSync(Buffer.from(part), { level: -1 }) : part
 
-function checkOptions(call: CommandContext, file: string): void {
+function checkOptions(call: ExportCall, file: string): void {
   if (/\.([ct]sv|ya?ml)$/i.test(file)) {
     throw new UsageError(
       `${file}: an export is JSON Lines, so use the extension .jsonl. For other text formats, use samsa records --format`,
@@ -121,11 +134,11 @@ function checkOptions(call: CommandContext, file: string): void {
       `warning: ${file} is not compressed. To compress it with gzip, use the extension .gz`,
     )
   }
-  if (FILTER_OPTIONS.some((name) => call.has(name))) return
-  if (call.has('skip-schemas') && call.has('schema-registry')) {
+  if (FILTER_OPTIONS.some(call.isGiven)) return
+  if (call.has('skip-schemas') && call.isGiven('schema-registry')) {
     throw new UsageError('--skip-schemas cannot be used with --schema-registry')
   }
-  const unused = Object.keys(localSchemaOptions).find((name) => call.has(name))
+  const unused = optionNames(localSchemaOptions).find(call.isGiven)
   if (unused)
     throw new UsageError(`--${unused} requires a filter, because an export keeps the stored bytes`)
 }
@@ -133,7 +146,7 @@ function checkOptions(call: CommandContext, file: string): void {
 async function readAll(
   { reader, ranges }: TopicRanges,
   write: Write,
-  call: CommandContext,
+  call: ExportCall,
 ): Promise<void> {
   reportMistakes(call, parseRange(call))
   const lines: ExportedLine[] = []
@@ -148,7 +161,7 @@ async function readAll(
   }
 }
 
-function readSelection(topic: TopicRanges, write: Write, call: CommandContext): Promise<void> {
+function readSelection(topic: TopicRanges, write: Write, call: ExportCall): Promise<void> {
   const add: RecordPrinter['add'] = async (records) => {
     let length = 0
     const lines: ExportedLine[] = []
@@ -164,7 +177,7 @@ function readSelection(topic: TopicRanges, write: Write, call: CommandContext): 
   return selectRecords(call, topic, add)
 }
 
-const stdout = (call: CommandContext): FileWriter => ({
+const stdout = (call: ExportCall): FileWriter => ({
   // JSON has already escaped the ASCII control characters.
   write: (text) => call.write(`${text}`.replace(/[\x7f-\uffff]+/g, escapeJson)),
   close: async () => {},

@@ -16,7 +16,7 @@ import { serializedSource } from '../../../record-io/schemas/serialized-source.j
 import { unframedSource } from '../../../record-io/schemas/unframed-source.js'
 import { previewDecoder, previewOf } from '../../../record-io/write/import-preview.js'
 import { type ImportTopic, RecordImport } from '../../../record-io/write/record-import.js'
-import type { CommandContext, CommandOutput } from '../../context/command.js'
+import type { CommandOutput } from '../../context/command.js'
 import { openSchemaStore, type SchemaStore } from '../../context/schema-store.js'
 import { UsageError, withUsageErrors } from '../../parsing/usage.js'
 import { Progress } from '../../terminal/progress.js'
@@ -29,6 +29,7 @@ import {
   type ValueSchema,
   valueSchemaOf,
 } from './generator-input.js'
+import type { GenerateCall } from './options.js'
 import { previewTable } from './preview-table.js'
 import { positiveNumber } from './replay-options.js'
 import { checkSubjectOptions, subjectSerializer } from './subject-serializer.js'
@@ -60,7 +61,7 @@ interface CheckedGenerator extends Arguments {
 }
 
 /** Runs `samsa generate`. */
-export async function generateRecords(call: CommandContext): Promise<CommandOutput> {
+export async function generateRecords(call: GenerateCall): Promise<CommandOutput> {
   const args = argumentsOf(call)
   const template = await readTemplate(call)
   const store = await openSchemaStore(call)
@@ -74,10 +75,10 @@ export async function generateRecords(call: CommandContext): Promise<CommandOutp
 }
 
 /** @throws UsageError */
-function argumentsOf(call: CommandContext): Arguments {
+function argumentsOf(call: GenerateCall): Arguments {
   checkSchemaOptions(call)
   checkSubjectOptions(call, 'key')
-  if (call.has('key-subject') && !call.has('key-field')) {
+  if (call.isGiven('key-subject') && !call.isGiven('key-field')) {
     throw new UsageError('--key-subject requires --key-field')
   }
   const fields = {
@@ -88,8 +89,8 @@ function argumentsOf(call: CommandContext): Arguments {
   withUsageErrors('invalid option', () => checkRowOptions(fields, (name) => `--${flagOf(name)}`))
   const keys = call.integer('keys', MAX_KEYS)
   if (keys === 0) throw new UsageError('--keys 0: expected a positive integer')
-  if (keys && !call.has('key-field')) throw new UsageError('--keys requires --key-field')
-  if (call.has('timestamp-unit') && !call.has('timestamp-field')) {
+  if (keys && !call.isGiven('key-field')) throw new UsageError('--keys requires --key-field')
+  if (call.isGiven('timestamp-unit') && !call.isGiven('timestamp-field')) {
     throw new UsageError('--timestamp-unit requires --timestamp-field')
   }
   const rate = positiveNumber(call, 'rate')
@@ -104,7 +105,7 @@ function argumentsOf(call: CommandContext): Arguments {
 
 /** Compiles the generator and checks its first records, without changing the cluster. */
 async function checkGenerator(
-  call: CommandContext,
+  call: GenerateCall,
   store: SchemaStore,
   args: Arguments,
   template: string | undefined,
@@ -155,7 +156,7 @@ function serialized(
 }
 
 function withChosenFraming(
-  call: CommandContext,
+  call: GenerateCall,
   source: RecordSource,
   serializer: Serializer | undefined,
 ): RecordSource {
@@ -181,7 +182,7 @@ async function preview(store: SchemaStore, checked: CheckedGenerator): Promise<C
   }
 }
 
-async function write(call: CommandContext, checked: CheckedGenerator): Promise<CommandOutput> {
+async function write(call: GenerateCall, checked: CheckedGenerator): Promise<CommandOutput> {
   const { topic, generator, schema, input, count, rate, randomSeed } = checked
   const nowMs = (): number => call.clock.now()
   const progress = new Progress(systemClock)

@@ -11,12 +11,17 @@ import { SCHEMAS_TOPIC } from '../../../schema-registry/schemas-log.js'
 import { withAdvice } from '../../../util/error-message.js'
 import { samsaCommand } from '../../../util/shell-quote.js'
 import { textOf } from '../../../util/text.js'
-import type { CommandContext } from '../../context/command.js'
 import { readSchemaFile, type SchemaStore } from '../../context/schema-store.js'
 import { UsageError } from '../../parsing/usage.js'
+import type { GenerateCall } from './options.js'
 
-const SCHEMA_OPTIONS = ['schema', 'value-subject', 'value-version', 'value-message']
-const REGISTRY_OPTIONS = ['value-subject', 'value-version', 'key-subject', 'schema-registry']
+const SCHEMA_OPTIONS = ['schema', 'value-subject', 'value-version', 'value-message'] as const
+const REGISTRY_OPTIONS = [
+  'value-subject',
+  'value-version',
+  'key-subject',
+  'schema-registry',
+] as const
 const MAX_TEMPLATE_BYTES = 16 * 2 ** 20
 
 export type Serializer = SchemaSerializer<Pick<SubjectSchema, 'id' | 'schemaType'>>
@@ -32,20 +37,21 @@ export interface ValueSchema {
 }
 
 /** @throws UsageError */
-export function checkSchemaOptions(call: CommandContext): void {
-  if (call.has('schema') && call.has('value-version')) {
+export function checkSchemaOptions(call: GenerateCall): void {
+  if (call.isGiven('schema') && call.isGiven('value-version')) {
     throw new UsageError('--value-version cannot be used with --schema')
   }
   if (!call.has('skip-schemas')) return
-  const conflict = REGISTRY_OPTIONS.find((name) => call.has(name))
+  const conflict = REGISTRY_OPTIONS.find(call.isGiven)
   if (conflict) throw new UsageError(`--skip-schemas cannot be used with --${conflict}`)
-  if (call.has('schema')) return
-  if (call.has('value-message')) throw new UsageError('--value-message requires --schema')
-  if (!call.has('template')) throw new UsageError('--skip-schemas requires --template or --schema')
+  if (call.isGiven('schema')) return
+  if (call.isGiven('value-message')) throw new UsageError('--value-message requires --schema')
+  if (!call.isGiven('template'))
+    throw new UsageError('--skip-schemas requires --template or --schema')
 }
 
 /** Returns the text of `--template`, which names a file or stdin, or is JSON itself. */
-export async function readTemplate(call: CommandContext): Promise<string | undefined> {
+export async function readTemplate(call: GenerateCall): Promise<string | undefined> {
   const given = call.value('template')
   if (given === undefined || /^\s*[{["]/.test(given)) return given
   if (given !== '-') return readSchemaFile(given)
@@ -61,16 +67,16 @@ export async function readTemplate(call: CommandContext): Promise<string | undef
 
 /** Returns the schema of the values. A template needs none, but uses that of the topic if it has one. */
 export async function valueSchemaOf(
-  call: CommandContext,
+  call: GenerateCall,
   store: SchemaStore,
 ): Promise<ValueSchema | undefined> {
   const subject = call.value('value-subject') ?? `${call.args[0]}-value`
   const file = call.value('schema')
   if (file !== undefined) return fileSchema(call, store, file, subject)
   if (call.has('skip-schemas')) return undefined
-  const isImplied = !SCHEMA_OPTIONS.some((name) => call.has(name))
+  const isImplied = !SCHEMA_OPTIONS.some(call.isGiven)
   if (isImplied && !(await hasSubject(call, store, subject))) {
-    if (call.has('template')) return undefined
+    if (call.isGiven('template')) return undefined
     throw new Error(
       `there is no subject ${subject} to generate values from: add --template FILE, --schema FILE or --value-subject SUBJECT, or name another registry with --schema-registry URL`,
     )
@@ -85,11 +91,11 @@ export async function valueSchemaOf(
 }
 
 async function hasSubject(
-  call: CommandContext,
+  call: GenerateCall,
   { schemas }: SchemaStore,
   subject: string,
 ): Promise<boolean> {
-  if (!call.has('schema-registry')) {
+  if (!call.isGiven('schema-registry')) {
     const { brokers } = await call.kafka()
     const topics = await brokers.withFailover(() => brokers.topics())
     if (!topics.some(({ name }) => name === SCHEMAS_TOPIC)) return false
@@ -97,13 +103,13 @@ async function hasSubject(
   try {
     return (await schemas.subjects({})).includes(subject)
   } catch (error) {
-    if (!call.has('template') || call.has('schema-registry')) throw error
+    if (!call.isGiven('template') || call.isGiven('schema-registry')) throw error
     throw withAdvice(error as Error, 'To write the template as plain JSON, add --skip-schemas')
   }
 }
 
 async function fileSchema(
-  call: CommandContext,
+  call: GenerateCall,
   { schemas, formats }: SchemaStore,
   file: string,
   subject: string,
@@ -129,7 +135,7 @@ async function fileSchema(
     const content = { schemaType, schema }
     const known = await unlessAbsent(schemas.lookUp(subject, content, {}))
     if (known !== undefined) return withId(known.id)
-    if (!call.has('schema-registry')) await requireNoOtherWriter((await call.kafka()).brokers)
+    if (!call.isGiven('schema-registry')) await requireNoOtherWriter((await call.kafka()).brokers)
     return withId((await schemas.register(subject, content)).id)
   }
   const unregistered = { subject, description: file, serializer: withId(UNREGISTERED_ID) }

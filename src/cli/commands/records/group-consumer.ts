@@ -11,11 +11,11 @@ import { addToMessage, withAdvice } from '../../../util/error-message.js'
 import { counted } from '../../../util/format.js'
 import { groupBy } from '../../../util/group-by.js'
 import { samsaCommand, shellOption } from '../../../util/shell-quote.js'
-import type { CommandContext } from '../../context/command.js'
 import { UsageError } from '../../parsing/usage.js'
 import { isClosedPipe, OutputError } from '../../terminal/output-error.js'
 import { consumerSettings } from './follow-topic.js'
 import type { LimitedOutput } from './limited-output.js'
+import type { ReadCall } from './options.js'
 import type { RecordRange } from './record-range.js'
 import type { PartitionRange } from './topic-ranges.js'
 import type { OpenTopics } from './topic-set.js'
@@ -29,7 +29,7 @@ const MEMBERSHIP = {
   commitIntervalMs: 1000,
   retainsProgress: true,
 }
-const CONNECTION_OPTIONS = ['bootstrap', 'command-config', 'control']
+const CONNECTION_OPTIONS = ['bootstrap', 'command-config', 'control'] as const
 
 /** Returns the start of partitions without a committed offset. @throws UsageError */
 export function resetTimestamp({ from, shift, until = END }: RecordRange): bigint {
@@ -53,7 +53,7 @@ export class GroupConsumer {
   #interruptPoll = (): void => {}
 
   constructor(
-    private readonly call: CommandContext,
+    private readonly call: ReadCall,
     private readonly topics: OpenTopics,
     private readonly resetTo: bigint,
     private readonly follows: boolean,
@@ -150,7 +150,7 @@ export class GroupConsumer {
 
   /** kcat starts at its `-o` even if the group has offsets. */
   #reportUnusedStart(): void {
-    if (!this.call.has('from')) return
+    if (!this.call.isGiven('from')) return
     const resumed = this.#consumer.positions.filter(({ committed }) => committed !== undefined)
     const to = `--to ${this.resetTo === LATEST ? 'latest' : 'earliest'}`
     for (const topic of new Set(resumed.map((each) => each.topic))) {
@@ -196,7 +196,7 @@ export class GroupConsumer {
 
   #resetCommand(topic: string, options: readonly string[]): string {
     const { call } = this
-    const given = CONNECTION_OPTIONS.filter((name) => call.has(name))
+    const given = CONNECTION_OPTIONS.filter(call.isGiven)
     const connection = given.map((name) => shellOption(`--${name}`, call.value(name)!))
     const all = [shellOption('--topic', topic), ...options, ...connection]
     return samsaCommand('groups reset', [this.#groupId], all)

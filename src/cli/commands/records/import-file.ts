@@ -32,12 +32,15 @@ import { RecordImport } from '../../../record-io/write/record-import.js'
 import type { WriteProgress } from '../../../record-io/write/write-progress.js'
 import { formatDuration, listed } from '../../../util/format.js'
 import { shellOption } from '../../../util/shell-quote.js'
-import type { CommandContext, CommandOutput } from '../../context/command.js'
+import type { CommandOutput } from '../../context/command.js'
 import { openSchemaStore, type SchemaStore } from '../../context/schema-store.js'
+import { type Options, optionNames } from '../../parsing/options.js'
+import type { UncheckedArguments } from '../../parsing/parser.js'
 import { UsageError, withUsageErrors } from '../../parsing/usage.js'
 import { Progress } from '../../terminal/progress.js'
 import { cell } from '../../terminal/table.js'
 import { errorLine } from '../../terminal/terminal.js'
+import { type ImportCall, importOptions } from './options.js'
 import { previewTable } from './preview-table.js'
 import { replayOptionsOf } from './replay-options.js'
 import { checkSubjectOptions, subjectSerializer } from './subject-serializer.js'
@@ -53,27 +56,12 @@ const SCHEMA_OPTIONS = [
   'renumber-values',
   'key-subject',
   'value-subject',
-]
-/** The options that a suggested command repeats. */
-const REPEATED_OPTIONS = [
-  'bootstrap',
-  'command-config',
-  'control',
-  'key-subject',
-  'key-version',
-  'key-message',
-  'num',
-  'rate',
-  'renumber-keys',
-  'renumber-values',
-  'resume',
-  'schema-registry',
-  'speed',
-  'value-subject',
-  'value-version',
-  'value-message',
-]
-const REPEATED_FLAGS = ['dry-run', 'loop', 'partition-by-key', 'skip-schemas', 'json']
+] as const
+const ROW_FLAGS: readonly string[] = ROW_OPTIONS.map(flagOf)
+/** The options that a suggested command repeats, sorted by their first words. It has its own row options. */
+const REPEATED_OPTIONS = optionNames(importOptions)
+  .filter((name) => !ROW_FLAGS.includes(name))
+  .sort((a, b) => a.split('-')[0]!.localeCompare(b.split('-')[0]!))
 const EXPIRED_ADVICE =
   'To give the records current timestamps instead, replay them with --speed FACTOR, or with --rate N and --shift-field FIELD'
 const VALUE_COLUMN_NOTICE =
@@ -83,7 +71,7 @@ const REVERSED_WARNING =
 
 /** The arguments and connections of one import. */
 interface ImportContext {
-  readonly call: CommandContext
+  readonly call: ImportCall
   readonly topic: string
   readonly file: string
   readonly options: FileOptions
@@ -111,9 +99,9 @@ interface CheckedFile {
 }
 
 /** Runs `samsa import`. */
-export async function importFile(call: CommandContext): Promise<CommandOutput> {
+export async function importFile(call: ImportCall): Promise<CommandOutput> {
   const [topic, file] = call.args as [string, string]
-  if (/\.ya?ml$/i.test(file) && !call.has('format'))
+  if (/\.ya?ml$/i.test(file) && !call.isGiven('format'))
     throw new UsageError(`${file}: load YAML with samsa seed`)
   const options = fileOptions(call)
   const renumbering = renumberingChoice(call)
@@ -189,9 +177,11 @@ async function checkFile(context: ImportContext): Promise<CheckedFile> {
   if (replay !== undefined) {
     const summary = input.summaries.get(topic)
     const isExpired = summary?.hasExpiredRecords(target.configs, call.clock.now())
-    if (isExpired && !call.has('speed') && !call.has('shift-field')) warnings.push(EXPIRED_ADVICE)
+    if (isExpired && !call.isGiven('speed') && !call.isGiven('shift-field'))
+      warnings.push(EXPIRED_ADVICE)
     if (replay.isReversed) warnings.push(REVERSED_WARNING)
-    const mayBeEvents = isRecordTable && !call.has('rows') && !input.hasPlainKeys && !keySerializer
+    const mayBeEvents =
+      isRecordTable && !call.isGiven('rows') && !input.hasPlainKeys && !keySerializer
     if (mayBeEvents) call.printStderr(errorLine(VALUE_COLUMN_NOTICE))
   }
   return { input, target, written, warnings, serializer, keySerializer, open, source, replay }
@@ -207,7 +197,7 @@ async function previewImport(context: ImportContext, checked: CheckedFile): Prom
   const count = input.count - checked.written.total
   const subjects = call.has('skip-schemas') ? [] : input.subjects
   const duration =
-    replay?.durationMs && !call.has('resume') ? ` in ${formatDuration(replay.durationMs)}` : ''
+    replay?.durationMs && !call.isGiven('resume') ? ` in ${formatDuration(replay.durationMs)}` : ''
   const repetition = replayOptions?.isLoop ? ', and repeat them' : ''
   return {
     json: { imported: 0, count, records, warnings },
@@ -286,7 +276,7 @@ function printWarnings({ call, file }: ImportContext, warnings: readonly string[
 }
 
 async function subjectWarnings(
-  call: CommandContext,
+  call: ImportCall,
   topic: string,
   input: RecordImport,
   isBeforeWrite = false,
@@ -298,17 +288,17 @@ async function subjectWarnings(
 }
 
 /** Returns how to renumber schema ids, or undefined if schemas are skipped. @throws UsageError */
-function renumberingChoice(call: CommandContext): RenumberingChoice | undefined {
+function renumberingChoice(call: ImportCall): RenumberingChoice | undefined {
   if (!call.has('skip-schemas')) {
     return { key: renumberingOf(call, 'key'), value: renumberingOf(call, 'value') }
   }
-  const conflict = SCHEMA_OPTIONS.find((name) => call.has(name))
+  const conflict = SCHEMA_OPTIONS.find(call.isGiven)
   if (conflict) throw new UsageError(`--skip-schemas cannot be used with --${conflict}`)
   return undefined
 }
 
 /** @throws UsageError */
-function renumberingOf(call: CommandContext, part: Part): Renumbering | undefined {
+function renumberingOf(call: ImportCall, part: Part): Renumbering | undefined {
   const text = call.value(`renumber-${part}s`)
   const mode = RENUMBERINGS.find((each) => each === text)
   if (mode === text) return mode
@@ -316,27 +306,31 @@ function renumberingOf(call: CommandContext, part: Part): Renumbering | undefine
 }
 
 /** @throws UsageError */
-function fileOptions(call: CommandContext): FileOptions {
+function fileOptions(call: ImportCall): FileOptions {
   const options = Object.fromEntries(ROW_OPTIONS.map((name) => [name, call.value(flagOf(name))]))
   withUsageErrors('invalid option', () => checkRowOptions(options, (name) => `--${flagOf(name)}`))
   for (const part of ['key', 'value'] as const) checkSubjectOptions(call, part)
   const repeated = repeatedOptions(call)
   return {
     ...options,
-    decodesAvro: call.has('skip-schemas') || call.has('value-subject'),
+    decodesAvro: call.has('skip-schemas') || call.isGiven('value-subject'),
     advise: (changes) => `run: ${importCommand(call.args, { ...options, ...changes }, repeated)}`,
   }
 }
 
-function repeatedOptions(call: CommandContext): string[] {
-  const repeated = REPEATED_OPTIONS.flatMap((name) =>
-    call.has(name)
-      ? shellOption(`--${name}`, call.value(name)!.replace(/[^/]*@/, 'USER:PASSWORD@'))
-      : [],
-  )
-  const flags = REPEATED_FLAGS.filter((name) => call.has(name)).map((name) => `--${name}`)
-  const shifted = call.values('shift-field').map((field) => shellOption('--shift-field', field))
-  return [...repeated, ...shifted, ...flags]
+function repeatedOptions(call: UncheckedArguments): string[] {
+  const single: string[] = []
+  const multiple: string[] = []
+  const flags: string[] = []
+  for (const name of ['bootstrap', 'command-config', 'control', ...REPEATED_OPTIONS, 'json']) {
+    const text = call.value(name)
+    if (text === undefined) continue
+    if (call.has(name)) flags.push(`--${name}`)
+    else if ((importOptions as Options)[name]?.multiple)
+      multiple.push(...call.values(name).map((each) => shellOption(`--${name}`, each)))
+    else single.push(shellOption(`--${name}`, text.replace(/[^/]*@/, 'USER:PASSWORD@')))
+  }
+  return [...single, ...multiple, ...flags]
 }
 
 function valueSubjectAdvice({ call, options }: ImportContext, subject: string): string {
@@ -344,7 +338,7 @@ function valueSubjectAdvice({ call, options }: ImportContext, subject: string): 
   return `run: ${importCommand(call.args, options, [...repeated, shellOption('--value-subject', subject)])}`
 }
 
-async function contentOf(call: CommandContext, file: string): Promise<FileContent> {
+async function contentOf(call: ImportCall, file: string): Promise<FileContent> {
   const type = file === '-' ? 'other' : namedPathType(file)
   if (type === undefined) throw new Error('no such file')
   if (type === 'file') return () => fileChunks(file)

@@ -20,9 +20,9 @@ import {
 } from '../../../schema-registry/decoding/framing.js'
 import { MissingImportError } from '../../../schema-registry/protobuf/missing-import-error.js'
 import { RegistryError } from '../../../schema-registry/registry-error.js'
-import type { CommandContext } from '../../context/command.js'
 import { openSchemaStore, readSchemaFile, type SchemaStore } from '../../context/schema-store.js'
 import { UsageError } from '../../parsing/usage.js'
+import type { ReadCall } from './options.js'
 
 const PARTS = ['key', 'value'] as const
 type Part = (typeof PARTS)[number]
@@ -43,14 +43,14 @@ export class SchemaSources {
   #store: Promise<SchemaStore> | undefined
 
   private constructor(
-    private readonly call: CommandContext,
+    private readonly call: ReadCall,
     readonly local: Readonly<Record<Part, LocalSchema | undefined>>,
   ) {}
 
   /** @throws Error if a schema file is invalid */
-  static async open(call: CommandContext): Promise<SchemaSources> {
+  static async open(call: ReadCall): Promise<SchemaSources> {
     const hasProto = PARTS.some((part) => isProto(call.value(`${part}-schema`)))
-    if (call.has('proto-path') && !hasProto) {
+    if (call.isGiven('proto-path') && !hasProto) {
       throw new UsageError('--proto-path requires a .proto file in --value-schema or --key-schema')
     }
     const local = { key: await localSchema(call, 'key'), value: await localSchema(call, 'value') }
@@ -82,7 +82,7 @@ export class RecordDecoder {
   #hasSerialized = false
 
   constructor(
-    private readonly call: CommandContext,
+    private readonly call: ReadCall,
     private readonly sources: SchemaSources,
     private readonly options: DecoderOptions,
   ) {}
@@ -131,7 +131,7 @@ export class RecordDecoder {
     if (encoded.every((each) => each === undefined)) return []
     const { schemas, formats } = await this.sources.store()
     try {
-      const withTypes = this.call.has(part === 'key' ? 'key-filter' : 'filter')
+      const withTypes = this.call.isGiven(part === 'key' ? 'key-filter' : 'filter')
       const results = await decodedData(
         schemas,
         formats,
@@ -143,7 +143,7 @@ export class RecordDecoder {
       return results
     } catch (error) {
       // Without --schema-registry, decoding is best effort.
-      if (this.call.has('schema-registry') || !(error instanceof RegistryError)) throw error
+      if (this.call.isGiven('schema-registry') || !(error instanceof RegistryError)) throw error
       return encoded.map((each) => each && { problem: error.message })
     }
   }
@@ -189,7 +189,7 @@ const messageOf = (text: DecodedText | undefined): string | undefined =>
 const isProto = (file: string | undefined): boolean =>
   extname(file ?? '').toLowerCase() === '.proto'
 
-async function localSchema(call: CommandContext, part: Part): Promise<LocalSchema | undefined> {
+async function localSchema(call: ReadCall, part: Part): Promise<LocalSchema | undefined> {
   const [file, message] = [call.value(`${part}-schema`), call.value(`${part}-message`)]
   if (message !== undefined && !isProto(file)) {
     throw new UsageError(`--${part}-message requires a .proto file in --${part}-schema`)

@@ -5,10 +5,10 @@ import { decodeMarkedText } from '../../../record-io/read/marked-text.js'
 import { readLine } from '../../../record-io/read/text-lines.js'
 import { InvalidValueError } from '../../../record-io/schemas/schema-serializer.js'
 import { listed } from '../../../util/format.js'
-import type { CommandContext } from '../../context/command.js'
 import { UsageError } from '../../parsing/usage.js'
 import { inputLines } from '../../terminal/input-lines.js'
 import { errorLine, isStdinTerminal, printStderr } from '../../terminal/terminal.js'
+import type { ProduceCall } from './options.js'
 import { blankLineNotifier } from './spelling-notices.js'
 
 export interface KeyAndValue {
@@ -33,13 +33,13 @@ const bytesOf = (text: string | null): Buffer | null =>
   text === null ? null : Buffer.from(text, 'latin1')
 
 /** Returns the input in batches of lines. @throws UsageError */
-export function inputBatches(call: CommandContext): AsyncGenerator<readonly Buffer[]> {
+export function inputBatches(call: ProduceCall): AsyncGenerator<readonly Buffer[]> {
   const [values, file] = [call.args.slice(1), call.value('file')]
   if (file !== undefined) {
     if (values.length > 0) throw new UsageError('--file cannot be used with values')
     return fileLines(call, file)
   }
-  if (call.has('tombstone') && call.has('key')) {
+  if (call.has('tombstone') && call.isGiven('key')) {
     if (values.some(Boolean)) throw new UsageError('--tombstone with --key takes no value')
     return oneBatch([''])
   }
@@ -53,7 +53,7 @@ async function* oneBatch(values: readonly string[]): AsyncGenerator<readonly Buf
 }
 
 async function* linesOf(
-  call: CommandContext,
+  call: ProduceCall,
   input: AsyncIterable<Buffer>,
 ): AsyncGenerator<readonly Buffer[]> {
   const warn = (problem: string): void => call.printStderr(errorLine(`warning: ${problem}`))
@@ -75,7 +75,7 @@ async function* linesOf(
 const startsWithMark = (line: Buffer): boolean =>
   line[0] === 0xef && line[1] === 0xbb && line[2] === 0xbf
 
-async function* fileLines(call: CommandContext, file: string): AsyncGenerator<readonly Buffer[]> {
+async function* fileLines(call: ProduceCall, file: string): AsyncGenerator<readonly Buffer[]> {
   try {
     yield* linesOf(call, fileChunks(file))
   } catch (error) {
@@ -85,8 +85,8 @@ async function* fileLines(call: CommandContext, file: string): AsyncGenerator<re
 }
 
 /** Warns about an argument in which Node may have replaced bytes. */
-export function notifyReplacedBytes(call: CommandContext): void {
-  const options = ['key', 'header', 'key-separator', 'null-marker', 'format']
+export function notifyReplacedBytes(call: ProduceCall): void {
+  const options = ['key', 'header', 'key-separator', 'null-marker', 'format'] as const
   const isReplaced = (text: string): boolean => text.includes('\ufffd')
   const places = options
     .filter((name) => call.values(name).some(isReplaced))
@@ -99,7 +99,7 @@ export function notifyReplacedBytes(call: CommandContext): void {
 }
 
 /** Returns a test for the lines that cannot be records: blank lines without the key separator. */
-export function blankLineTest(call: CommandContext): (line: Buffer) => boolean {
+export function blankLineTest(call: ProduceCall): (line: Buffer) => boolean {
   const separator = keySeparatorOf(call)
   if (separator === undefined || call.args.length > 1) return () => false
   return (line) => line.every((byte) => byte === SPACE || byte === TAB) && !line.includes(separator)
@@ -110,7 +110,7 @@ export function blankLineTest(call: CommandContext): (line: Buffer) => boolean {
  *
  * @throws UsageError
  */
-export function lineSplitter(call: CommandContext): (line: Buffer, index: number) => KeyAndValue {
+export function lineSplitter(call: ProduceCall): (line: Buffer, index: number) => KeyAndValue {
   const separator = keySeparatorOf(call)
   const marker = call.value('null-marker') ?? (call.has('tombstone') ? '' : undefined)
   if (call.has('tombstone') && marker !== '') {
@@ -128,7 +128,7 @@ export function lineSplitter(call: CommandContext): (line: Buffer, index: number
 }
 
 /** @throws UsageError */
-function keySeparatorOf(call: CommandContext): string | undefined {
+function keySeparatorOf(call: ProduceCall): string | undefined {
   const format = call.value('format') ?? '%v\n'
   const match = LINE_FORMAT.exec(format)
   if (match === null) {

@@ -2,13 +2,14 @@ import type { RecordModel } from '../../../operations/models.js'
 import { compileFormat } from '../../../record-io/display/format-string.js'
 import type { DecodedParts } from '../../../record-io/display/record-filter.js'
 import { isPlainValue } from '../../../schema-registry/decoding/framing.js'
-import type { CommandContext, CommandOutput } from '../../context/command.js'
+import type { CommandOutput } from '../../context/command.js'
 import { writeLines } from '../../context/write-lines.js'
 import { withUsageErrors } from '../../parsing/usage.js'
 import { cell, table, tableWithNotes, timeText } from '../../terminal/table.js'
 import { escapeControls, escapeJson, isStdoutTerminal } from '../../terminal/terminal.js'
 import { padEnd } from '../../terminal/text-width.js'
-import { FILTER_OPTIONS } from './command-filters.js'
+import type { ReadCall } from './options.js'
+import { FILTER_OPTIONS } from './options.js'
 import type { DecodedRecord } from './record-decoder.js'
 import { parseRange, timesOf } from './record-range.js'
 import { groupsText, matchesText, type ShownRecord } from './result-details.js'
@@ -44,9 +45,9 @@ interface Layout {
   readonly showsDetails: boolean
 }
 
-function layoutOf(call: CommandContext): Layout {
+function layoutOf(call: ReadCall): Layout {
   if (!isSeveralTopics(call.args)) return { columns: COLUMNS, rowOf, showsDetails: false }
-  const hasFilter = FILTER_OPTIONS.some((name) => call.has(name))
+  const hasFilter = FILTER_OPTIONS.some(call.isGiven)
   const added = ['NOT COMMITTED BY', ...(hasFilter ? ['MATCH'] : [])]
   return {
     columns: ['TOPIC', ...COLUMNS.slice(0, -1), ...added, 'VALUE'],
@@ -62,11 +63,10 @@ function layoutOf(call: CommandContext): Layout {
 }
 
 /** The output of one topic has fixed columns in a pipe, because scripts depend on them. */
-const showsHeaders = (call: CommandContext): boolean =>
-  call.isTerminal || isSeveralTopics(call.args)
+const showsHeaders = (call: ReadCall): boolean => call.isTerminal || isSeveralTopics(call.args)
 
 /** Selects the output. Records are printed as they arrive if their number has no limit. @throws UsageError */
-export function recordPrinter(call: CommandContext): RecordPrinter {
+export function recordPrinter(call: ReadCall): RecordPrinter {
   const format = call.value('format')
   notifyReadSpellings(call, format)
   if (format !== undefined) return formatPrinter(call, format)
@@ -76,7 +76,7 @@ export function recordPrinter(call: CommandContext): RecordPrinter {
 }
 
 /** Selects the output of `samsa consume`, which prints every record as it arrives. @throws UsageError */
-export function streamPrinter(call: CommandContext): RecordPrinter {
+export function streamPrinter(call: ReadCall): RecordPrinter {
   // A pipe gets only the values, as from kcat, after their topics if there are several.
   const piped = isSeveralTopics(call.args) ? '%t\\t%s\\n' : '%s\\n'
   const format = call.value('format') ?? (call.isTerminal || call.has('json') ? undefined : piped)
@@ -84,7 +84,7 @@ export function streamPrinter(call: CommandContext): RecordPrinter {
   return format === undefined ? linePrinter(call, true) : formatPrinter(call, format)
 }
 
-function tablePrinter(call: CommandContext): RecordPrinter {
+function tablePrinter(call: ReadCall): RecordPrinter {
   const layout = layoutOf(call)
   let all: ShownRecord[] = []
   return {
@@ -95,7 +95,7 @@ function tablePrinter(call: CommandContext): RecordPrinter {
     finish: async (isTruncated) => {
       if (!call.has('json')) {
         // Several topics are already merged.
-        const isMerged = call.has('last') || isSeveralTopics(call.args)
+        const isMerged = call.isGiven('last') || isSeveralTopics(call.args)
         if (hasTimes(call) && !isMerged) all = mergedByTime(all)
         const lines = showsHeaders(call)
           ? detailedTable(layout, all)
@@ -108,7 +108,7 @@ function tablePrinter(call: CommandContext): RecordPrinter {
   }
 }
 
-const hasTimes = (call: CommandContext): boolean =>
+const hasTimes = (call: ReadCall): boolean =>
   Object.values(timesOf(parseRange(call))).some((timeMs) => timeMs !== undefined)
 
 /** Merges the partitions by timestamp, and keeps the order within each. */
@@ -148,7 +148,7 @@ const markedRow = (layout: Layout, record: ShownRecord): unknown[] =>
   record.data.value === null ? layout.rowOf(record).with(-1, '(tombstone)') : layout.rowOf(record)
 
 /** @param isDetailed whether to show headers and mark tombstones */
-function linePrinter(call: CommandContext, isDetailed: boolean): RecordPrinter {
+function linePrinter(call: ReadCall, isDetailed: boolean): RecordPrinter {
   const layout = layoutOf(call)
   const widths = layout.columns.map((name) => WIDTHS[name]!)
   const line = (row: readonly unknown[]): string =>
@@ -173,7 +173,7 @@ function linePrinter(call: CommandContext, isDetailed: boolean): RecordPrinter {
 }
 
 /** Writes the same document as {@link tablePrinter}, without holding the records in memory. */
-function jsonArrayPrinter(call: CommandContext): RecordPrinter {
+function jsonArrayPrinter(call: ReadCall): RecordPrinter {
   const start = '{"records":['
   let count = 0
   return {
@@ -189,7 +189,7 @@ function jsonArrayPrinter(call: CommandContext): RecordPrinter {
   }
 }
 
-function formatPrinter(call: CommandContext, format: string): RecordPrinter {
+function formatPrinter(call: ReadCall, format: string): RecordPrinter {
   if (/^[a-z]{2,}$/i.test(format)) {
     call.notify(`--format ${format} is printed literally; use tokens such as '%k %s\\n', or --json`)
   }

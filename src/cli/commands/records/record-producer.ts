@@ -13,7 +13,7 @@ import { isPlainValue } from '../../../schema-registry/decoding/framing.js'
 import { addToMessage } from '../../../util/error-message.js'
 import { counted } from '../../../util/format.js'
 import { shellOption } from '../../../util/shell-quote.js'
-import type { CommandContext, CommandOutput } from '../../context/command.js'
+import type { CommandOutput } from '../../context/command.js'
 import { ControlApiError } from '../../context/control-client.js'
 import { openSchemaStore, type SchemaStore } from '../../context/schema-store.js'
 import { parseKeyValue, UsageError } from '../../parsing/usage.js'
@@ -21,6 +21,7 @@ import { cell } from '../../terminal/table.js'
 import { errorLine, isStdinTerminal } from '../../terminal/terminal.js'
 import { notifyRepeated } from '../common/common-options.js'
 import { InterruptedError, interruptible } from './guarded-write.js'
+import type { ProduceCall, ProduceOption } from './options.js'
 import { type InputLine, ProducedLines } from './produced-lines.js'
 import { blankLineTest, inputBatches, lineSplitter, notifyReplacedBytes } from './record-input.js'
 import { notifyKcatPartitioner } from './spelling-notices.js'
@@ -53,7 +54,7 @@ class ReportingProducer {
   readonly #unlessAbandoned: ReturnType<typeof interruptible>
 
   constructor(
-    call: CommandContext,
+    call: ProduceCall,
     private readonly operations: Operations,
     private readonly topic: string,
     private readonly written: ProducedLines,
@@ -153,12 +154,12 @@ const rangeText = ({ partition, firstOffset, lastOffset }: WrittenRange): string
  *
  * @param isTerse whether to print the fixed line that scripts read
  */
-export async function produceInput(call: CommandContext, isTerse: boolean): Promise<CommandOutput> {
+export async function produceInput(call: ProduceCall, isTerse: boolean): Promise<CommandOutput> {
   checkOptions(call)
   notifyRepeated(call, ['partition', 'key'])
   notifyKcatPartitioner(call)
   notifyReplacedBytes(call)
-  const hasSubject = PARTS.some((part) => call.has(`${part}-subject`))
+  const hasSubject = PARTS.some((part) => call.isGiven(`${part}-subject`))
   const store = hasSubject ? await openSchemaStore(call) : undefined
   try {
     const { json, sentence } = await produce(call, store)
@@ -170,9 +171,9 @@ export async function produceInput(call: CommandContext, isTerse: boolean): Prom
   }
 }
 
-function checkOptions(call: CommandContext): void {
-  const require = (option: string, ...anyOf: string[]): void => {
-    if (!call.has(option) || anyOf.some((each) => call.has(each))) return
+function checkOptions(call: ProduceCall): void {
+  const require = (option: ProduceOption, ...anyOf: ProduceOption[]): void => {
+    if (!call.isGiven(option) || anyOf.some(call.isGiven)) return
     throw new UsageError(`--${option} requires --${anyOf.join(' or --')}`)
   }
   for (const part of PARTS) {
@@ -184,7 +185,7 @@ function checkOptions(call: CommandContext): void {
 }
 
 async function produce(
-  call: CommandContext,
+  call: ProduceCall,
   store: SchemaStore | undefined,
 ): Promise<ReportingProducer> {
   const [topic, ...values] = call.args
@@ -237,7 +238,7 @@ async function produce(
 
 /** Yields the input. If it fails or Ctrl-C ends it, the error reports the written lines. */
 async function* reportingInput(
-  call: CommandContext,
+  call: ProduceCall,
   written: ProducedLines,
 ): AsyncGenerator<readonly Buffer[]> {
   const batches = inputBatches(call)
@@ -251,7 +252,7 @@ async function* reportingInput(
   } catch (error) {
     if (!(error instanceof Error)) throw error
     const isInterrupted = error instanceof InterruptedError
-    const isTyped = isStdinTerminal() && !call.has('file')
+    const isTyped = isStdinTerminal() && !call.isGiven('file')
     if (isInterrupted && !isTyped && written.count > 0) written.addTo(error)
     else if (isInterrupted || written.count > 0) addToMessage(error, `; ${written.summary}`)
     throw error
@@ -261,7 +262,7 @@ async function* reportingInput(
   }
 }
 
-async function requireSameTarget(call: CommandContext, expectedId: string): Promise<void> {
+async function requireSameTarget(call: ProduceCall, expectedId: string): Promise<void> {
   const topic = call.args[0]!
   try {
     const { topicId } = await knownTopic((await call.kafka()).brokers, topic)
@@ -274,7 +275,7 @@ async function requireSameTarget(call: CommandContext, expectedId: string): Prom
 }
 
 /** rpk and kafkactl write NAME:TEXT. An equals sign takes precedence, because a name can contain a colon. */
-function parseHeader(text: string, { notify }: CommandContext): readonly [string, string] {
+function parseHeader(text: string, { notify }: ProduceCall): readonly [string, string] {
   const [name, value] = parseKeyValue(
     '--header',
     text.includes('=') ? text : text.replace(':', '='),
@@ -287,7 +288,7 @@ function parseHeader(text: string, { notify }: CommandContext): readonly [string
   return [name, value]
 }
 
-function headersOf(call: CommandContext): NonNullable<RecordSeed['headers']> {
+function headersOf(call: ProduceCall): NonNullable<RecordSeed['headers']> {
   const pairs = call.values('header').map((text) => parseHeader(text, call))
   if (new Map(pairs).size < pairs.length) {
     throw new UsageError('--header: duplicate header names are not supported')
@@ -297,7 +298,7 @@ function headersOf(call: CommandContext): NonNullable<RecordSeed['headers']> {
   return needsList ? pairs.map(([name, value]) => ({ name, value })) : Object.fromEntries(pairs)
 }
 
-async function keyOf(call: CommandContext, serialize: Serialize) {
+async function keyOf(call: ProduceCall, serialize: Serialize) {
   const key = call.value('key')
   if (key === undefined) return {}
   const [bytes] = await serialize([Buffer.from(key)]).catch((error: Error) => {
@@ -307,7 +308,7 @@ async function keyOf(call: CommandContext, serialize: Serialize) {
 }
 
 async function serializerOf(
-  call: CommandContext,
+  call: ProduceCall,
   store: SchemaStore | undefined,
   part: (typeof PARTS)[number],
 ): Promise<Serialize> {

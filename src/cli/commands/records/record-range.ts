@@ -1,9 +1,9 @@
 import { END, FIRST, type Position } from '../../../admin/position.js'
 import type { TimeRange } from '../../../client/consumer/time-range.js'
 import { parseTimeOfDay } from '../../../util/time-of-day.js'
-import type { CommandContext } from '../../context/command.js'
 import { UsageError } from '../../parsing/usage.js'
 import { parsePosition, resemblesTimestamp } from '../../parsing/values.js'
+import type { ReadCall } from './options.js'
 
 /** The part of a topic that a command reads. */
 export interface RecordRange {
@@ -23,7 +23,7 @@ export const PARTITION_OFFSET = /^(\d{1,9})=(\d+)$/
 const START_END = /^(start|[-+]?\d*|@.+(?=:end$)):(end|\d*)$/
 
 /** Parses `--partition`, `--from` and `--until`. @throws UsageError */
-export function parseRange(call: CommandContext): RecordRange {
+export function parseRange(call: ReadCall): RecordRange {
   const nowMs = call.clock.now()
   const until = call.value('until')
   const range: RecordRange = {
@@ -57,7 +57,7 @@ export const selectedTimes = (range: RecordRange): TimeRange =>
   range.isByPosition ? {} : timesOf(range)
 
 /** Reports a reversed time range, and the offsets that rpk or the console would read as a time. */
-export function reportMistakes(call: CommandContext, range: RecordRange): void {
+export function reportMistakes(call: ReadCall, range: RecordRange): void {
   const { from, until } = range
   const { fromMs = -Infinity, untilMs = Infinity } = timesOf(range)
   if (untilMs < fromMs) call.notify('warning: --until is before --from, so no record is selected')
@@ -74,13 +74,13 @@ export function reportMistakes(call: CommandContext, range: RecordRange): void {
 }
 
 /** Whether a start such as `10:30` could be a time of day, as well as a range of offsets. */
-const isAmbiguous = (call: CommandContext, text: string): boolean =>
+const isAmbiguous = (call: ReadCall, text: string): boolean =>
   call.written.some((each) => /^--from(=|$)/.test(each)) &&
   START_END.test(text) &&
   parseTimeOfDay(text, 0) !== undefined
 
 /** `10:30` is a range of offsets, unless there is an end time. `10:00` cannot be a range. */
-function isTimeOfDay(call: CommandContext, text: string, range: RecordRange): boolean {
+function isTimeOfDay(call: ReadCall, text: string, range: RecordRange): boolean {
   if (!isAmbiguous(call, text)) return false
   const [start, end] = text.split(':').map(Number) as [number, number]
   return timesOf(range).untilMs !== undefined || start > end

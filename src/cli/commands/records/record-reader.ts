@@ -8,16 +8,17 @@ import { isRetriable } from '../../../client/retry.js'
 import { MAX_RECORDS } from '../../../harness/control/models.js'
 import { DEFAULT_MAX_RECORDS } from '../../../operations/models.js'
 import { groupBy } from '../../../util/group-by.js'
-import type { CommandContext, CommandOutput } from '../../context/command.js'
+import type { CommandOutput } from '../../context/command.js'
 import { ControlApiError } from '../../context/control-client.js'
 import { ControlOperations } from '../../context/control-operations.js'
 import { isUnsignedInteger, UsageError } from '../../parsing/usage.js'
 import { notifyRepeated } from '../common/common-options.js'
-import { FILTER_OPTIONS } from './command-filters.js'
 import { lastRecords } from './last-records.js'
 import { countingLateRecords, warnAboutOmittedRecords } from './late-records.js'
 import { LimitedOutput } from './limited-output.js'
 import { type OnRangeError, printMerged } from './merged-read.js'
+import type { ReadCall, ReadOption } from './options.js'
+import { FILTER_OPTIONS } from './options.js'
 import { type RecordPrinter, recordPrinter, streamPrinter } from './record-printer.js'
 import { parseRange, type RecordRange, reportMistakes, selectedTimes } from './record-range.js'
 import { RecordSelector, type SelectorMode } from './record-selector.js'
@@ -34,17 +35,17 @@ import { type OpenTopics, TopicSet } from './topic-set.js'
 /** `--last` holds its records in memory. */
 const MAX_LAST = 1_000_000
 
-/** Options that exclude each other. */
-const CONFLICTS: Readonly<Record<string, readonly string[]>> = {
-  all: ['max', 'num', 'last', 'follow'],
-  num: ['max'],
-  exit: ['follow'],
-  group: ['partition', 'last'],
-  format: ['json'],
-  raw: ['value-schema', 'key-schema', 'schema-registry'],
-}
+/** An option, and the options that it excludes. */
+const CONFLICTS: readonly (readonly [ReadOption, ...ReadOption[]])[] = [
+  ['all', 'max', 'num', 'last', 'follow'],
+  ['num', 'max'],
+  ['exit', 'follow'],
+  ['group', 'partition', 'last'],
+  ['format', 'json'],
+  ['raw', 'value-schema', 'key-schema', 'schema-registry'],
+]
 /** With these options, `--max` is the total instead of a limit per partition. */
-const SCAN_OPTIONS = [...FILTER_OPTIONS, 'follow', 'last', 'all', 'format', 'num', 'until']
+const SCAN_OPTIONS = [...FILTER_OPTIONS, 'follow', 'last', 'all', 'format', 'num', 'until'] as const
 
 const HOW_TO_CONTINUE =
   'use --all for all records, --max N for another limit, or --last N for the newest'
@@ -57,17 +58,17 @@ interface ReadMode extends Omit<SelectorMode, 'isSeveral'>, ReadReports {
 }
 
 interface Reading extends ReadMode {
-  readonly call: CommandContext
+  readonly call: ReadCall
   readonly set: TopicSet
   readonly range: RecordRange
   readonly selector: RecordSelector
   readonly printer: RecordPrinter
 }
 
-const warningsOf = (call: CommandContext) => (warning: string) => call.notify(`warning: ${warning}`)
+const warningsOf = (call: ReadCall) => (warning: string) => call.notify(`warning: ${warning}`)
 
 /** @throws UsageError, KafkaError, ControlApiError, OutputError */
-export const showRecords = async (call: CommandContext): Promise<CommandOutput> =>
+export const showRecords = async (call: ReadCall): Promise<CommandOutput> =>
   readSelected(call, recordPrinter(call), {
     follows: call.has('follow'),
     isUnlimited: false,
@@ -77,8 +78,8 @@ export const showRecords = async (call: CommandContext): Promise<CommandOutput> 
   })
 
 /** @throws as {@link showRecords} */
-export function consumeRecords(call: CommandContext): Promise<CommandOutput> {
-  const hasEnd = call.has('exit') || call.has('last') || parseRange(call).until !== undefined
+export function consumeRecords(call: ReadCall): Promise<CommandOutput> {
+  const hasEnd = call.has('exit') || call.isGiven('last') || parseRange(call).until !== undefined
   return readSelected(call, streamPrinter(call), {
     follows: call.has('follow') || !hasEnd,
     isUnlimited: true,
@@ -89,18 +90,18 @@ export function consumeRecords(call: CommandContext): Promise<CommandOutput> {
 
 /** Passes the records that the options select to `add`. @throws as {@link showRecords} */
 export async function selectRecords(
-  call: CommandContext,
+  call: ReadCall,
   topic: TopicRanges,
   add: RecordPrinter['add'],
 ): Promise<void> {
   const { warn } = topic.reader.options
-  const isRaw = !FILTER_OPTIONS.some((name) => call.has(name))
+  const isRaw = !FILTER_OPTIONS.some(call.isGiven)
   const printer: RecordPrinter = { add, finish: async () => ({ json: undefined, lines: [] }) }
   await readSelected(call, printer, { follows: false, isUnlimited: true, isRaw, warn, topic })
 }
 
 async function readSelected(
-  call: CommandContext,
+  call: ReadCall,
   output: RecordPrinter,
   mode: ReadMode,
 ): Promise<CommandOutput> {
@@ -116,7 +117,7 @@ async function readSelected(
   const isScan =
     mode.isUnlimited ||
     set.isSeveral ||
-    SCAN_OPTIONS.some((name) => call.has(name)) ||
+    SCAN_OPTIONS.some(call.isGiven) ||
     range.until !== undefined ||
     !isUnsignedInteger(call.value('from') ?? '0')
   try {
@@ -128,12 +129,12 @@ async function readSelected(
   }
 }
 
-function checkOptions(call: CommandContext): void {
-  for (const [name, others] of Object.entries(CONFLICTS)) {
-    const other = call.has(name) && others.find((each) => call.has(each))
+function checkOptions(call: ReadCall): void {
+  for (const [name, ...others] of CONFLICTS) {
+    const other = call.isGiven(name) && others.find(call.isGiven)
     if (other) throw new UsageError(`--${name} cannot be used with --${other}`)
   }
-  if (call.has('last') && call.has('max') && !call.has('follow')) {
+  if (call.isGiven('last') && call.isGiven('max') && !call.has('follow')) {
     throw new UsageError('--last cannot be used with --max, except with --follow')
   }
   notifyRepeated(call, ['partition', 'key'])
@@ -193,7 +194,7 @@ const FETCHABLE = ['MESSAGE_TOO_LARGE', 'CORRUPT_MESSAGE', 'UNSUPPORTED_FOR_MESS
 async function queryControlApi(reading: Reading, max: number): Promise<boolean | undefined> {
   const { call, range, selector, printer } = reading
   const api = await call.operations()
-  if (max > MAX_RECORDS || call.has('on-corrupt') || !(api instanceof ControlOperations)) {
+  if (max > MAX_RECORDS || call.isGiven('on-corrupt') || !(api instanceof ControlOperations)) {
     return undefined
   }
   const topic = call.args[0]!
@@ -242,8 +243,8 @@ async function reportOmissions(
 /** Returns the maximum number of records in the output of a scan. */
 function limitOf({ call, isUnlimited }: Reading): number {
   // As in rpk and kcat, a count of 0 is no limit.
-  if (call.has('num')) return call.integer('num') || Number.POSITIVE_INFINITY
-  const wantsAll = isUnlimited || ['follow', 'last', 'all', 'format'].some((name) => call.has(name))
+  if (call.isGiven('num')) return call.integer('num') || Number.POSITIVE_INFINITY
+  const wantsAll = isUnlimited || (['follow', 'last', 'all', 'format'] as const).some(call.isGiven)
   return call.integer('max') ?? (wantsAll ? Number.POSITIVE_INFINITY : DEFAULT_MAX_RECORDS)
 }
 
@@ -260,7 +261,7 @@ async function scan(reading: Reading): Promise<boolean> {
   const max = limitOf(reading)
   const last = call.integer('last', MAX_LAST)
   const output = new LimitedOutput(selector, detailedPrinter(reading), max)
-  if (call.has('group')) await printAsGroup(reading, output)
+  if (call.isGiven('group')) await printAsGroup(reading, output)
   else if (follows) await printAndFollow(reading, output, last)
   else {
     const onError: OnRangeError = async (_, { topic }, error) => set.fail(topic, error)
@@ -269,7 +270,7 @@ async function scan(reading: Reading): Promise<boolean> {
     warnAboutOmittedRecords(topics)
   }
   if (!output.isTruncated || follows || isUnlimited) return false
-  if (call.has('num')) return true
+  if (call.isGiven('num')) return true
   const end = `the end of the ${set.isSeveral ? 'topics' : 'topic'}`
   call.notify(`the output stops at ${max} records, before ${end}; ${HOW_TO_CONTINUE}`)
   return true

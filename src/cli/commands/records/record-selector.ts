@@ -15,9 +15,9 @@ import {
   type UntestedRecords,
   untestedWarnings,
 } from '../../../record-io/display/untested-records.js'
-import type { CommandContext } from '../../context/command.js'
 import { withUsageErrors } from '../../parsing/usage.js'
 import { type CommandFilters, commandFilters } from './command-filters.js'
+import type { ReadCall } from './options.js'
 import { type DecodedRecord, RecordDecoder, SchemaSources } from './record-decoder.js'
 
 /** Maximum number of records that are decoded together. */
@@ -52,7 +52,7 @@ export class RecordSelector {
   readonly #reported = new Set<string>()
 
   private constructor(
-    private readonly call: CommandContext,
+    private readonly call: ReadCall,
     private readonly mode: SelectorMode,
     private readonly sources: SchemaSources,
     private readonly filters: CommandFilters,
@@ -61,7 +61,7 @@ export class RecordSelector {
   }
 
   /** @throws UsageError */
-  static async open(call: CommandContext, mode: SelectorMode): Promise<RecordSelector> {
+  static async open(call: ReadCall, mode: SelectorMode): Promise<RecordSelector> {
     const filters = commandFilters(call)
     return new RecordSelector(call, mode, await SchemaSources.open(call), filters)
   }

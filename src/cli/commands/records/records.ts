@@ -1,42 +1,7 @@
-import type { CommandForm } from '../../context/command.js'
-import type { Options, Spellings } from '../../parsing/options.js'
+import { type CommandForm, withOptions } from '../../context/command.js'
+import type { Spellings } from '../../parsing/options.js'
 import { TOPIC_ALIASES } from '../common/common-options.js'
-import {
-  byPositionOption,
-  corruptOption,
-  filterOptions,
-  fromOption,
-  localSchemaOptions,
-  recordOptions,
-  registryOption,
-  subjectOptions,
-  untilOption,
-} from '../common/record-options.js'
-
-const rangeOptions: Options = {
-  partition: recordOptions.partition!,
-  from: {
-    ...fromOption,
-    help: `${fromOption.help}; -N starts N offsets before the end of each partition (default: earliest)`,
-  },
-  until: untilOption,
-  'by-position': byPositionOption,
-  num: { value: 'N', help: 'Stop after N records in total' },
-  last: { value: 'N', help: 'Show only the newest N matching records' },
-}
-
-const contentOptions: Options = {
-  uncommitted: recordOptions.uncommitted!,
-  ...filterOptions,
-  format: {
-    value: 'FORMAT',
-    short: 'f',
-    help: 'Print json, or as kcat -f does: %s value, %k key, %h headers, %t topic, %p partition, %o offset, %T timestamp, %S %K %R lengths',
-  },
-  raw: { help: 'Do not decode keys and values with schemas' },
-  'schema-registry': registryOption,
-  ...localSchemaOptions,
-}
+import { consumeOptions, produceOptions, recordsOptions, resendOptions } from './options.js'
 
 const READ_ALIASES: Spellings = {
   ...TOPIC_ALIASES,
@@ -61,30 +26,10 @@ const READ_HINTS: Spellings = {
   '--proto-file, --value-proto-type': 'use --value-schema FILE and --value-message NAME',
 }
 
-const produce: Omit<CommandForm, 'words' | 'run'> = {
+const produce = {
   args: ['TOPIC', '[VALUE...]'],
   help: 'Produce one record per value, or per line of stdin',
-  options: {
-    key: { value: 'TEXT', help: 'Set the key' },
-    header: { value: 'NAME=TEXT', help: 'Add a header', multiple: true },
-    partition: { value: 'N', help: 'Produce to this partition' },
-    file: { value: 'FILE', help: 'Read the lines of this file instead of stdin' },
-    'key-separator': { value: 'TEXT', help: 'Split each line into a key and a value' },
-    format: {
-      value: 'FORMAT',
-      short: 'f',
-      help: "Specify the key separator as rpk does, for example '%k:%v\\n'",
-    },
-    tombstone: { help: 'Produce one null value for --key, or else produce empty values as null' },
-    'null-marker': { value: 'TEXT', help: 'Read this text as a null key or value' },
-    resume: {
-      value: 'TOKEN',
-      help: 'Continue after a failed write, with the token from its error',
-    },
-    ...subjectOptions('value'),
-    ...subjectOptions('key'),
-    'schema-registry': registryOption,
-  },
+  options: produceOptions,
   aliases: {
     ...TOPIC_ALIASES,
     '-v, --value': 'VALUE',
@@ -104,24 +49,14 @@ const produce: Omit<CommandForm, 'words' | 'run'> = {
     ['samsa produce orders paid -k a -H source=shop', 'Produce one record'],
     ['samsa produce orders a:paid b: -K : --tombstone', 'Set key a, and delete key b'],
   ],
-}
+} as const
 
 export const recordCommands: readonly CommandForm[] = [
-  {
+  withOptions({
     words: 'records',
     args: ['TOPIC...'],
     help: "Show the records of a topic. Several topics, or a pattern such as 'orders*', are merged by time.",
-    options: {
-      ...rangeOptions,
-      max: {
-        value: 'N',
-        help: 'Maximum records per partition, or in total when filtering, following, formatting, starting at a time or reading several topics (default: 1000; unlimited with --follow or --format)',
-      },
-      all: { help: 'Show all records, without a limit' },
-      follow: { help: 'Print new records until Ctrl-C; with --json, one per line' },
-      ...contentOptions,
-      'on-corrupt': corruptOption('read'),
-    },
+    options: recordsOptions,
     aliases: { ...READ_ALIASES, '-e, --exit': '--until=latest' },
     hints: {
       ...READ_HINTS,
@@ -138,30 +73,23 @@ export const recordCommands: readonly CommandForm[] = [
       ],
     ],
     run: async (call) => (await import('./record-reader.js')).showRecords(call),
-  },
-  {
+  }),
+  withOptions({
     ...produce,
     words: 'records produce',
     run: async (call) =>
       (await import('./record-producer.js')).produceInput(call, !call.isTerminal),
-  },
-  {
+  }),
+  withOptions({
     ...produce,
     words: 'produce',
     run: async (call) => (await import('./record-producer.js')).produceInput(call, false),
-  },
-  {
+  }),
+  withOptions({
     words: 'consume',
     args: ['TOPIC...'],
     help: 'Print the records of topics or patterns, and wait for new ones until Ctrl-C. A pipe gets only the values, after their topics if there are several. --json prints one record per line.',
-    options: {
-      ...rangeOptions,
-      exit: { short: 'e', help: 'Exit at the end of the topic' },
-      follow: { help: 'Wait for new records also after --last' },
-      group: { value: 'GROUP', help: 'Join this consumer group, resume at its offsets and commit' },
-      ...contentOptions,
-      'on-corrupt': corruptOption('fail'),
-    },
+    options: consumeOptions,
     aliases: {
       ...READ_ALIASES,
       '-G': '--group',
@@ -177,32 +105,12 @@ export const recordCommands: readonly CommandForm[] = [
       ['samsa consume orders -g billing -n 10', 'Consume and commit ten records'],
     ],
     run: async (call) => (await import('./record-reader.js')).consumeRecords(call),
-  },
-  {
+  }),
+  withOptions({
     words: 'resend',
     args: ['TOPIC'],
     help: 'Produce records again with unchanged bytes and headers, partitioned by key',
-    options: {
-      to: {
-        value: 'TOPIC',
-        help: "Produce to this topic (default: the original topic in each record's headers)",
-      },
-      'dry-run': { help: 'Check and count the records, without writing' },
-      resume: {
-        value: 'TOKEN',
-        help: 'Continue after a failed write, with the token from its error',
-      },
-      partition: recordOptions.partition!,
-      from: fromOption,
-      until: untilOption,
-      'by-position': byPositionOption,
-      max: { value: 'N', help: 'Maximum records in total (default: all)' },
-      last: { value: 'N', help: 'Resend only the newest N matching records' },
-      ...filterOptions,
-      'schema-registry': registryOption,
-      ...localSchemaOptions,
-      'on-corrupt': corruptOption('fail'),
-    },
+    options: resendOptions,
     run: async (call) => (await import('./resend-records.js')).resendRecords(call),
-  },
+  }),
 ]

@@ -1,22 +1,24 @@
 import type { RowOptions } from '../../../record-io/read/row-options.js'
 import type { ReplayOptions } from '../../../record-io/replay/replay.js'
-import type { CommandContext } from '../../context/command.js'
+import type { ValueName } from '../../parsing/options.js'
+import type { ParsedArguments } from '../../parsing/parser.js'
 import { UsageError } from '../../parsing/usage.js'
+import type { ImportCall } from './options.js'
 
-const REPLAY_OPTIONS = ['rate', 'speed', 'shift-field', 'loop', 'num']
+const REPLAY_OPTIONS = ['rate', 'speed', 'shift-field', 'loop', 'num'] as const
 
 /** Returns the options of an import that is paced, repeated or limited. @throws UsageError */
 export function replayOptionsOf(
-  call: CommandContext,
+  call: ImportCall,
   { timestampField, timestampUnit }: RowOptions,
 ): ReplayOptions | undefined {
-  if (!REPLAY_OPTIONS.some((name) => call.has(name))) return undefined
+  if (!REPLAY_OPTIONS.some(call.isGiven)) return undefined
   const [rate, speed] = [positiveNumber(call, 'rate'), positiveNumber(call, 'speed')]
   if (rate && speed) throw new UsageError('--rate cannot be used with --speed')
-  if (call.has('shift-field') && !rate && !speed) {
+  if (call.isGiven('shift-field') && !rate && !speed) {
     throw new UsageError('--shift-field requires --speed or --rate')
   }
-  if (call.has('loop') && call.has('resume')) {
+  if (call.has('loop') && call.isGiven('resume')) {
     throw new UsageError('--resume cannot be used with --loop')
   }
   return {
@@ -31,7 +33,10 @@ export function replayOptionsOf(
 }
 
 /** @throws UsageError */
-export function positiveNumber(call: CommandContext, name: string): number | undefined {
+export function positiveNumber<O>(
+  call: ParsedArguments<O>,
+  name: ValueName<O>,
+): number | undefined {
   const text = call.value(name)
   if (text === undefined) return undefined
   if (/^\d{0,15}(\.\d{1,15})?$/.test(text) && Number(text) > 0) return Number(text)

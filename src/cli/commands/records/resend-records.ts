@@ -4,17 +4,20 @@ import { resumeCommand } from '../../../record-io/write/import-command.js'
 import { NoOriginError, RecordResend } from '../../../record-io/write/record-resend.js'
 import { selectionOf } from '../../../record-io/write/resend-token.js'
 import type { CommandContext, CommandOutput } from '../../context/command.js'
+import { optionNames } from '../../parsing/options.js'
 import { UsageError } from '../../parsing/usage.js'
 import { cell } from '../../terminal/table.js'
-import { localSchemaOptions } from '../common/record-options.js'
-import { FILTER_OPTIONS } from './command-filters.js'
 import { guardedWrite } from './guarded-write.js'
+import type { resendOptions } from './options.js'
+import { FILTER_OPTIONS, localSchemaOptions } from './options.js'
 import { parseRange, type RecordRange, selectedTimes } from './record-range.js'
 import { selectRecords } from './record-reader.js'
 import { openReader, openTransactionsIn, resolveRanges, type TopicRanges } from './topic-ranges.js'
 
+type ResendCall = CommandContext<typeof resendOptions>
+
 /** Runs `samsa resend`. */
-export async function resendRecords(call: CommandContext): Promise<CommandOutput> {
+export async function resendRecords(call: ResendCall): Promise<CommandOutput> {
   checkOptions(call)
   const { brokers } = await call.kafka()
   const warnings: string[] = []
@@ -55,11 +58,9 @@ export async function resendRecords(call: CommandContext): Promise<CommandOutput
   }
 }
 
-function checkOptions(call: CommandContext): void {
-  if (FILTER_OPTIONS.some((name) => call.has(name))) return
-  const unused = ['schema-registry', ...Object.keys(localSchemaOptions)].find((name) =>
-    call.has(name),
-  )
+function checkOptions(call: ResendCall): void {
+  if (FILTER_OPTIONS.some(call.isGiven)) return
+  const unused = ['schema-registry' as const, ...optionNames(localSchemaOptions)].find(call.isGiven)
   if (unused === undefined) return
   throw new UsageError(`--${unused} requires a filter, because the stored bytes are resent`)
 }
@@ -81,14 +82,14 @@ const canStartMove = ({ from, shift }: RecordRange): boolean =>
   shift !== 0 || (from !== FIRST && !('offset' in from))
 
 /** Whether the options could select other records after some time, or after the topic has changed. */
-function canSelectionMove(call: CommandContext, range: RecordRange): boolean {
+function canSelectionMove(call: ResendCall, range: RecordRange): boolean {
   const canEndMove = range.until !== undefined && !('offset' in range.until)
-  return call.has('last') || call.has('max') || canStartMove(range) || canEndMove
+  return call.isGiven('last') || call.isGiven('max') || canStartMove(range) || canEndMove
 }
 
 /** Resolves the ranges to read. Those of a resume token replace the options that can move. */
 async function openSource(
-  call: CommandContext,
+  call: ResendCall,
   range: RecordRange,
   warn: (warning: string) => void,
 ): Promise<TopicRanges> {
@@ -97,7 +98,7 @@ async function openSource(
   const selection = selectionOf(call.value('resume'))
   if (!selection?.isFixed) {
     for (const stop of openTransactionsIn(ranges)) warn(`The selection from ${stop}`)
-    if (call.has('resume') && canSelectionMove(call, range)) {
+    if (call.isGiven('resume') && canSelectionMove(call, range)) {
       warn(
         'The resume token does not list the offsets of the first attempt. If the options now select other records, some of that attempt are not resent',
       )

@@ -1,5 +1,7 @@
 // Notices about spellings that have another effect in the tool from which they come.
+
 import type { CommandContext } from '../../context/command.js'
+import type { ProduceCall, ReadCall } from './options.js'
 
 /** kafkactl's options for the parts of a record, with the format tokens that print them. */
 const PRINT_OPTIONS: Readonly<Record<string, readonly string[]>> = {
@@ -12,7 +14,7 @@ const PRINT_OPTIONS: Readonly<Record<string, readonly string[]>> = {
 const COMBINED_KEY_FLAG = /^-e?k(b|e|be|eb)$/
 
 /** @param format the format of the output, unless it is a table or JSON */
-export function notifyReadSpellings(call: CommandContext, format: string | undefined): void {
+export function notifyReadSpellings(call: ReadCall, format: string | undefined): void {
   for (const arg of call.written) {
     const key = COMBINED_KEY_FLAG.exec(arg)?.[1]
     if (key === undefined) continue
@@ -23,7 +25,7 @@ export function notifyReadSpellings(call: CommandContext, format: string | undef
   for (const [option, tokens] of Object.entries(PRINT_OPTIONS)) {
     const isPrinted = format === undefined || tokens.some((token) => format.includes(token))
     if (isPrinted || !call.written.includes(option)) continue
-    const place = call.has('format') ? 'with this format' : 'in a pipe'
+    const place = call.isGiven('format') ? 'with this format' : 'in a pipe'
     call.notify(`${option} has no effect ${place}; use --format '${tokens[0]} %s\\n'`)
   }
   if (call.written.includes('--read-committed') && call.has('uncommitted')) {
@@ -33,9 +35,9 @@ export function notifyReadSpellings(call: CommandContext, format: string | undef
 
 const isKcatProducer = (call: CommandContext): boolean => call.written.includes('-P')
 
-export function notifyKcatPartitioner(call: CommandContext): void {
-  const hasKeys = call.has('key') || call.has('key-separator')
-  if (!isKcatProducer(call) || !hasKeys || call.has('partition')) return
+export function notifyKcatPartitioner(call: ProduceCall): void {
+  const hasKeys = call.isGiven('key') || call.isGiven('key-separator')
+  if (!isKcatProducer(call) || !hasKeys || call.isGiven('partition')) return
   call.notify(
     'keys are hashed as in the Java client; kcat selects the same partitions only with -X partitioner=murmur2_random',
   )

@@ -1,19 +1,19 @@
 import type { Part } from '../../../record-io/schemas/schema-id-evidence.js'
 import { SCHEMAS_TOPIC } from '../../../schema-registry/schemas-log.js'
 import { shellOption } from '../../../util/shell-quote.js'
-import type { CommandContext } from '../../context/command.js'
 import { openSchemaStore } from '../../context/schema-store.js'
+import type { WriteCall } from './options.js'
 
 /** The warning is optional, so a slow or inaccessible registry must not block or fail the command. */
 const TIMEOUT_MS = 3000
 
 /** Returns a warning about values without a schema, if their topic has a value subject. */
-export const plainValueWarnings = (call: CommandContext, topic: string): Promise<string[]> =>
+export const plainValueWarnings = (call: WriteCall, topic: string): Promise<string[]> =>
   plainDataWarnings(call, topic, ['value'], false)
 
 /** Returns a warning for each part that has no schema, although the topic has a subject for it. */
 export async function plainDataWarnings(
-  call: CommandContext,
+  call: WriteCall,
   topic: string,
   parts: readonly Part[],
   isBeforeWrite: boolean,
@@ -33,8 +33,8 @@ export async function plainDataWarnings(
   })
 }
 
-async function subjectsOf(call: CommandContext): Promise<readonly string[]> {
-  if (!call.has('schema-registry')) {
+async function subjectsOf(call: WriteCall): Promise<readonly string[]> {
+  if (!call.isGiven('schema-registry')) {
     // A Kafka connection would appear in the journal of a test broker, and trigger its faults.
     if (!('brokers' in (await call.operations()))) return call.api.subjects()
     const topics = await (await call.kafka()).brokers.topics()

@@ -16,8 +16,8 @@ import { waitForMarkers } from '../../../observe/inspect/transactions.js'
 import { partitionName } from '../../../protocol/topic-partition.js'
 import { withAdvice } from '../../../util/error-message.js'
 import { listed } from '../../../util/format.js'
-import type { CommandContext } from '../../context/command.js'
 import { UsageError } from '../../parsing/usage.js'
+import type { ReadCall } from './options.js'
 import { type RecordRange, selectedTimes } from './record-range.js'
 
 const DAMAGE_ACTIONS = ['fail', 'skip', 'read'] as const
@@ -45,7 +45,7 @@ export type ReadOptions = Omit<TopicReaderOptions, 'topic' | 'omitsLeaderless'>
 
 /** @throws UsageError */
 export const readOptions = (
-  call: CommandContext,
+  call: ReadCall,
   range: RecordRange,
   reports: ReadReports,
 ): ReadOptions => ({
@@ -58,7 +58,7 @@ export const readOptions = (
 
 /** Opens the topic of the first argument. @throws UsageError, KafkaError */
 export async function openReader(
-  call: CommandContext,
+  call: ReadCall,
   range: RecordRange,
   reports: ReadReports,
 ): Promise<TopicReader> {
@@ -66,7 +66,7 @@ export async function openReader(
   return TopicReader.open((await call.kafka()).brokers, options)
 }
 
-function damagePolicy(call: CommandContext, { warn, onCorrupt = 'fail' }: ReadReports): OnDamage {
+function damagePolicy(call: ReadCall, { warn, onCorrupt = 'fail' }: ReadReports): OnDamage {
   const text = call.value('on-corrupt') ?? onCorrupt
   const action = DAMAGE_ACTIONS.find((each) => each === text)
   if (action === undefined) {

@@ -8,10 +8,10 @@ import type { ImportTopic, RecordImport } from '../../../record-io/write/record-
 import type { WriteProgress } from '../../../record-io/write/write-progress.js'
 import { addToMessage } from '../../../util/error-message.js'
 import { formatDuration } from '../../../util/format.js'
-import type { CommandContext } from '../../context/command.js'
 import type { Progress } from '../../terminal/progress.js'
 import { errorLine } from '../../terminal/terminal.js'
 import { guardedWrite, InterruptedError, interruptible } from './guarded-write.js'
+import type { WriteCall } from './options.js'
 
 /** A longer wait is divided, so that the progress can count down. */
 const MAX_WAIT_MS = 1000
@@ -39,7 +39,7 @@ export interface CheckedInput {
  * @throws an error that reports the written records
  */
 export async function writeInput(
-  call: CommandContext,
+  call: WriteCall,
   progress: Progress,
   checked: CheckedInput,
 ): Promise<readonly string[]> {
@@ -82,13 +82,13 @@ export async function writeInput(
   return warnings
 }
 
-function delayWarning(call: CommandContext, delayMs: number): string {
-  const option = call.has('speed') ? 'speed' : 'rate'
+function delayWarning(call: WriteCall, delayMs: number): string {
+  const option = call.isGiven('speed') ? 'speed' : 'rate'
   return `The write is more than ${formatDuration(delayMs)} behind --${option} ${call.value(option)}, because the cluster or this machine is too slow or has stalled. It continues without catching up`
 }
 
 /** Returns a wait that Ctrl-C ends with an InterruptedError. */
-function interruptibleWait(call: CommandContext): (ms: number) => Promise<void> {
+function interruptibleWait(call: WriteCall): (ms: number) => Promise<void> {
   const unlessInterrupted = interruptible(call, 0)
   return async (ms) => {
     let timer: Timer | undefined

@@ -8,8 +8,14 @@ import { importsOf } from '../../../schema-registry/schema-imports.js'
 import { plural } from '../../../util/format.js'
 import { indentJson } from '../../../util/json.js'
 import { mapInBatches } from '../../../util/map-in-batches.js'
-import type { CommandContext, CommandForm, CommandOutput } from '../../context/command.js'
+import {
+  type CommandContext,
+  type CommandForm,
+  type CommandOutput,
+  withOptions,
+} from '../../context/command.js'
 import type { SchemaStore } from '../../context/schema-store.js'
+import type { Flag } from '../../parsing/options.js'
 import type { Options } from '../../parsing/parser.js'
 import { UsageError, withUsageErrors } from '../../parsing/usage.js'
 import { cell, table } from '../../terminal/table.js'
@@ -23,9 +29,9 @@ const ALREADY_DELETED: readonly number[] = [
   REGISTRY_ERRORS.SCHEMA_VERSION_SOFT_DELETED[1],
 ]
 
-const registry: Options = { 'schema-registry': registryOption }
-const deleted: Options = { deleted: { help: 'Include soft-deleted schemas' }, ...registry }
-const schemaOptions: Options = {
+const registry = { 'schema-registry': registryOption } satisfies Options
+const deleted = { deleted: { help: 'Include soft-deleted schemas' }, ...registry } satisfies Options
+const schemaOptions = {
   type: {
     value: 'TYPE',
     choices: ['avro', 'protobuf', 'json'],
@@ -38,14 +44,14 @@ const schemaOptions: Options = {
   },
   normalize: { help: 'Normalize the schema first' },
   ...registry,
-}
+} satisfies Options
 
 const SUBJECT_ALIAS = { '--subject': 'SUBJECT' }
 const VERSION_ALIASES = { '--schema-version, --version': 'VERSION' }
 const FILE_ALIASES = { ...SUBJECT_ALIAS, '--schema, --file': 'FILE' }
 
 export const schemaCommands: readonly CommandForm[] = [
-  {
+  withOptions({
     words: 'schemas',
     help: 'List subjects with their latest versions',
     options: deleted,
@@ -59,8 +65,8 @@ export const schemaCommands: readonly CommandForm[] = [
       )
       return { json: { subjects }, lines: versionTable(subjects) }
     }),
-  },
-  {
+  }),
+  withOptions({
     words: 'schemas versions',
     args: ['SUBJECT'],
     help: 'List the versions of a subject',
@@ -71,8 +77,8 @@ export const schemaCommands: readonly CommandForm[] = [
       const versions = await lookUpAll(numbers, (each) => schemas.version(subject, each, which))
       return { json: { versions }, lines: versionTable(versions) }
     }),
-  },
-  {
+  }),
+  withOptions({
     words: 'schemas show',
     args: ['SUBJECT', '[VERSION]'],
     help: 'Print a schema (default: the latest version)',
@@ -87,8 +93,8 @@ export const schemaCommands: readonly CommandForm[] = [
       const json = { ...summaryOf(found), references, schema }
       return { json, lines: text.split('\n').map(escapeJson) }
     }),
-  },
-  {
+  }),
+  withOptions({
     words: 'schemas register',
     args: ['SUBJECT', 'FILE'],
     help: 'Register a schema as the next version of a subject',
@@ -104,16 +110,16 @@ export const schemaCommands: readonly CommandForm[] = [
       const line = `registered ${cell(subject)} version ${version} with id ${id}`
       return { json: { subject, version, id }, lines: [line] }
     }),
-  },
-  {
+  }),
+  withOptions({
     words: 'schemas check',
     args: ['SUBJECT', 'FILE', '[VERSION]'],
     help: 'Check whether a schema is compatible with a subject, and exit with code 1 if not',
     options: schemaOptions,
     aliases: { ...FILE_ALIASES, ...VERSION_ALIASES },
     run: withSchemas(check),
-  },
-  {
+  }),
+  withOptions({
     words: 'schemas delete',
     args: ['SUBJECT', '[VERSION]'],
     help: 'Soft-delete one version of a subject, or all of them',
@@ -123,12 +129,12 @@ export const schemaCommands: readonly CommandForm[] = [
     },
     aliases: { ...SUBJECT_ALIAS, ...VERSION_ALIASES },
     run: withSchemas(remove),
-  },
+  }),
 ]
 
-function withSchemas(
-  run: (call: CommandContext, schemas: Schemas) => Promise<CommandOutput>,
-): CommandForm['run'] {
+function withSchemas<O extends typeof registry>(
+  run: (call: CommandContext<O>, schemas: Schemas) => Promise<CommandOutput>,
+): CommandForm<O>['run'] {
   return async (call) => {
     const { schemas, formats } = await (
       await import('../../context/schema-store.js')
@@ -158,7 +164,10 @@ async function withReferenceAdvice<T>(request: SchemaContent, response: Promise<
   }
 }
 
-async function check(call: CommandContext, schemas: Schemas): Promise<CommandOutput> {
+async function check(
+  call: CommandContext<typeof schemaOptions>,
+  schemas: Schemas,
+): Promise<CommandOutput> {
   const [subject, file, version] = [call.args[0]!, call.args[1]!, parseVersion(call.args[2])]
   const request = await requestOf(call)
   const json = await withReferenceAdvice(
@@ -172,7 +181,10 @@ async function check(call: CommandContext, schemas: Schemas): Promise<CommandOut
   throw new Error(`${file} is not compatible with ${subject}`)
 }
 
-async function remove(call: CommandContext, schemas: Schemas): Promise<CommandOutput> {
+async function remove(
+  call: CommandContext<typeof registry & { permanent: Flag }>,
+  schemas: Schemas,
+): Promise<CommandOutput> {
   const [subject, given, permanent] = [
     call.args[0]!,
     parseVersion(call.args[1]),
@@ -202,13 +214,15 @@ async function remove(call: CommandContext, schemas: Schemas): Promise<CommandOu
   }
 }
 
-async function requireWritable(call: CommandContext): Promise<void> {
-  if (!call.has('schema-registry')) await requireNoOtherWriter((await call.kafka()).brokers)
+async function requireWritable(call: CommandContext<typeof registry>): Promise<void> {
+  if (!call.isGiven('schema-registry')) await requireNoOtherWriter((await call.kafka()).brokers)
 }
 
-const normalization = (call: CommandContext) => ({ normalize: call.has('normalize') })
+const normalization = (call: CommandContext<typeof schemaOptions>) => ({
+  normalize: call.has('normalize'),
+})
 
-async function requestOf(call: CommandContext): Promise<SchemaContent> {
+async function requestOf(call: CommandContext<typeof schemaOptions>): Promise<SchemaContent> {
   const file = call.args[1]!
   const schema = (await import('../../context/schema-store.js')).readSchemaFile(file)
   const type = call.value('type')?.toUpperCase() ?? schemaTypeOfFile(file, schema)

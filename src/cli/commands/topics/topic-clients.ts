@@ -20,8 +20,11 @@ import { TopicGroups } from '../../../observe/inspect/topic-groups.js'
 import { formatDuration } from '../../../util/format.js'
 import type { CommandContext } from '../../context/command.js'
 import { path } from '../../context/control-client.js'
+import type { Flag } from '../../parsing/options.js'
 import { cell } from '../../terminal/table.js'
 import { findConsole } from '../common/find-console.js'
+
+type ClientsCall = CommandContext<{ clients: Flag }>
 
 /** Maximum time in ms for the console, which loads on its first request. */
 const CONSOLE_TIMEOUT_MS = 2000
@@ -41,7 +44,7 @@ export interface DescribedClients extends Omit<TopicClients, 'readers'> {
 }
 
 export async function findTopicClients(
-  call: CommandContext,
+  call: ClientsCall,
   topic: string,
 ): Promise<DescribedClients> {
   let found: BrokerTopicClients
@@ -62,7 +65,7 @@ export async function findTopicClients(
 }
 
 async function queryConsole(
-  call: CommandContext,
+  call: ClientsCall,
   topic: string,
   signal: AbortSignal,
 ): Promise<BrokerTopicClients> {
@@ -84,7 +87,7 @@ async function queryConsole(
 
 /** Adds the groups that the Kafka protocol reports. */
 async function withGroups(
-  call: CommandContext,
+  call: ClientsCall,
   topic: string,
   known: DescribedClients,
 ): Promise<DescribedClients> {
@@ -106,7 +109,7 @@ const messageOf = (error: unknown): string => (error as Error).message
 
 /** @param defaultMs the timeout without `--clients` */
 async function withClientsTimeout<T>(
-  call: CommandContext,
+  call: ClientsCall,
   defaultMs: number,
   work: (signal: AbortSignal) => Promise<T>,
 ): Promise<T> {

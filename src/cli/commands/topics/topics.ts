@@ -8,7 +8,13 @@ import type { Topic } from '../../../operations/models.js'
 import type { Operations, TopicToCreate } from '../../../operations/operations.js'
 import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
 import { counted } from '../../../util/format.js'
-import type { CommandContext, CommandForm, CommandOutput } from '../../context/command.js'
+import {
+  type CommandContext,
+  type CommandForm,
+  type CommandOutput,
+  withOptions,
+} from '../../context/command.js'
+import type { Flag, Value } from '../../parsing/options.js'
 import type { OptionSyntax } from '../../parsing/parser.js'
 import { isUnsignedInteger, parseKeyValue, UsageError } from '../../parsing/usage.js'
 import { cell, tableWithNotes } from '../../terminal/table.js'
@@ -21,13 +27,16 @@ const MAX_REPLICAS = 2 ** 15 - 1
 
 const LOCAL_REPLICA = 'local replica, can be stale'
 
-const set: OptionSyntax = {
+const set = {
   value: 'KEY=VALUE',
   short: 'c',
   help: 'Set a topic config',
   multiple: true,
-}
+} satisfies OptionSyntax
 const SET_ALIASES = { ...TOPIC_ALIASES, '-s, --config, --topic-config': '--set' }
+
+type DescribeCall = CommandContext<{ 'all-configs': Flag; clients: Flag }>
+type CreateCall = CommandContext<{ partitions: Value; replicas: Value; set: Value }>
 
 export const topicCommands: readonly CommandForm[] = [
   {
@@ -53,7 +62,7 @@ export const topicCommands: readonly CommandForm[] = [
       return { json, lines: tableWithNotes(names, rows, notes) }
     },
   },
-  {
+  withOptions({
     words: 'topics describe',
     args: ['TOPIC'],
     help: 'Show the partitions, replicas, configs and clients of a topic',
@@ -69,8 +78,8 @@ export const topicCommands: readonly CommandForm[] = [
       '-p, --print-partitions': '',
     },
     run: describeTopic,
-  },
-  {
+  }),
+  withOptions({
     words: 'topics create',
     args: ['TOPIC...'],
     help: 'Create topics',
@@ -82,8 +91,8 @@ export const topicCommands: readonly CommandForm[] = [
     aliases: { ...SET_ALIASES, '--replication-factor': '--replicas' },
     hints: { '--if-not-exists': 'samsa tool kafka-topics --create has this option' },
     run: (call) => forEachTopic(call, 'created', createTopic, checkCreation),
-  },
-  {
+  }),
+  withOptions({
     words: 'topics alter',
     args: ['TOPIC'],
     help: 'Add partitions or change configs',
@@ -94,9 +103,15 @@ export const topicCommands: readonly CommandForm[] = [
     },
     aliases: { ...SET_ALIASES, '-d, --delete': '--unset' },
     hints: { '-r, --replicas, --replication-factor': 'use samsa tool kafka-reassign-partitions' },
-    run: (call) => alterTopic(call, call.integer('partitions', MAX_PARTITIONS)),
-  },
-  {
+    run: (call) =>
+      alterTopic(
+        call,
+        call.integer('partitions', MAX_PARTITIONS),
+        configsToSet(call),
+        call.values('unset'),
+      ),
+  }),
+  withOptions({
     words: 'topics add-partitions',
     args: ['TOPIC'],
     help: 'Add a number of partitions',
@@ -109,8 +124,8 @@ export const topicCommands: readonly CommandForm[] = [
       const { partitions } = await (await call.kafka()).topic(call.args[0]!)
       return alterTopic(call, Math.min(partitions.length + added, MAX_PARTITIONS))
     },
-  },
-  {
+  }),
+  withOptions({
     words: 'topics trim',
     args: ['TOPIC'],
     help: 'Delete the records before an offset or a time',
@@ -128,7 +143,7 @@ export const topicCommands: readonly CommandForm[] = [
       '--no-confirm': '',
     },
     run: async (call) => (await import('./trim-topic.js')).trimTopic(call),
-  },
+  }),
   {
     words: 'topics purge',
     args: ['TOPIC'],
@@ -149,11 +164,11 @@ export const topicCommands: readonly CommandForm[] = [
 ]
 
 /** Checks all named topics, and then changes each. Every change is confirmed immediately. */
-async function forEachTopic(
-  call: CommandContext,
+async function forEachTopic<Call extends CommandContext>(
+  call: Call,
   verb: string,
-  change: (call: CommandContext, name: string) => Promise<CommandOutput>,
-  check: (call: CommandContext, name: string) => Promise<void> = async () => {},
+  change: (call: Call, name: string) => Promise<CommandOutput>,
+  check: (call: Call, name: string) => Promise<void> = async () => {},
 ): Promise<CommandOutput> {
   if (call.args.length === 1) return change(call, call.args[0]!)
   const number = call.args.slice(1).find(isUnsignedInteger)
@@ -176,7 +191,7 @@ async function forEachTopic(
   return { json: { topics }, lines: [] }
 }
 
-async function describeTopic(call: CommandContext): Promise<CommandOutput> {
+async function describeTopic(call: DescribeCall): Promise<CommandOutput> {
   const output = await partitionsAndConfigs(call)
   // Scripts parse the output, and should not wait for the groups.
   if (!call.has('clients') && (!call.isTerminal || call.has('json'))) return output
@@ -186,7 +201,7 @@ async function describeTopic(call: CommandContext): Promise<CommandOutput> {
   return { json: { ...output.json, clients }, lines: ['', ...clientLines(clients)] }
 }
 
-async function partitionsAndConfigs(call: CommandContext) {
+async function partitionsAndConfigs(call: DescribeCall) {
   const topic = await (await call.operations()).topic(call.args[0]!)
   if ('configsDenied' in topic) {
     call.notify(
@@ -201,10 +216,10 @@ async function partitionsAndConfigs(call: CommandContext) {
   return topicOutput({ ...topic, configs })
 }
 
-const configsToSet = (call: CommandContext): Map<string, string> =>
+const configsToSet = (call: CommandContext<{ set: Value }>): Map<string, string> =>
   new Map(call.values('set').map((text) => parseKeyValue('--set', text)))
 
-function topicToCreate(call: CommandContext, name: string): TopicToCreate {
+function topicToCreate(call: CreateCall, name: string): TopicToCreate {
   const replicationFactor = call.integer('replicas', MAX_REPLICAS)
   const partitions = call.integer('partitions', MAX_PARTITIONS)
   const topic = { name, partitions, configs: Object.fromEntries(configsToSet(call)) }
@@ -212,11 +227,11 @@ function topicToCreate(call: CommandContext, name: string): TopicToCreate {
 }
 
 /** The control API cannot choose a replication factor. */
-const creatorOf = (call: CommandContext): Promise<Operations> =>
-  call.has('replicas') ? call.kafka() : call.operations()
+const creatorOf = (call: CreateCall): Promise<Operations> =>
+  call.isGiven('replicas') ? call.kafka() : call.operations()
 
 /** Accepts a topic that exists, because a script that ignores this error relies on the topics before it. */
-async function checkCreation(call: CommandContext, name: string): Promise<void> {
+async function checkCreation(call: CreateCall, name: string): Promise<void> {
   const topic = topicToCreate(call, name)
   const operations = await creatorOf(call)
   // The topics differ only in their names, so any other error affects the first one.
@@ -228,7 +243,7 @@ async function checkCreation(call: CommandContext, name: string): Promise<void> 
   }
 }
 
-async function createTopic(call: CommandContext, name: string): Promise<CommandOutput> {
+async function createTopic(call: CreateCall, name: string): Promise<CommandOutput> {
   const topic = topicToCreate(call, name)
   const json = await (await creatorOf(call)).createTopic(topic)
   const size = counted(json.partitions.length, 'partition')
@@ -238,8 +253,10 @@ async function createTopic(call: CommandContext, name: string): Promise<CommandO
 async function alterTopic(
   call: CommandContext,
   partitions: number | undefined,
+  configs: ReadonlyMap<string, string> = new Map(),
+  unset: readonly string[] = [],
 ): Promise<CommandOutput> {
-  const [name, configs, unset] = [call.args[0]!, configsToSet(call), call.values('unset')]
+  const name = call.args[0]!
   const json = await (await call.kafka()).alterTopic(name, partitions, configs, unset)
   const changes = configChanges(configs, unset)
   if (partitions !== undefined) changes.push(`it has ${counted(partitions, 'partition')}`)

@@ -7,6 +7,7 @@ import { findRecord } from '../../../client/consumer/record-search.js'
 import { partitionsIn } from '../../../client/metadata.js'
 import { partitionName } from '../../../protocol/topic-partition.js'
 import type { CommandContext, CommandOutput } from '../../context/command.js'
+import type { Value } from '../../parsing/options.js'
 import { UsageError } from '../../parsing/usage.js'
 import { parsePosition } from '../../parsing/values.js'
 import { cell } from '../../terminal/table.js'
@@ -16,7 +17,9 @@ import { PARTITION_OFFSET } from '../records/record-range.js'
 const SAMPLED_OFFSETS = 1000
 
 /** Deletes the records before a position, after checking it in every selected partition. */
-export async function trimTopic(call: CommandContext): Promise<CommandOutput> {
+export async function trimTopic(
+  call: CommandContext<{ before: Value; partition: Value }>,
+): Promise<CommandOutput> {
   const topic = call.args[0]!
   const [text, ...more] = call.values('before')
   if (text === undefined) throw new UsageError('--before PLACE is required')

@@ -1,19 +1,20 @@
 import { addressText, parseAddress } from '../../../env/net/address-text.js'
 import type { NetworkAddress } from '../../../env/net/network.js'
 import { ServerSignals } from '../../../env/process/signals.js'
-import type { CommandForm } from '../../context/command.js'
+import { type CommandForm, withOptions } from '../../context/command.js'
 import { type ClientProperties, readClientConfig } from '../../context/command-config.js'
 import { bootstrapAddresses } from '../../discovery/bootstrap.js'
 import { chooseTarget } from '../../discovery/target.js'
 import { UsageError } from '../../parsing/usage.js'
 import { isStdoutTerminal } from '../../terminal/terminal.js'
+import { decodeOptions } from './decode/options.js'
 
 const LOOPBACK = '127.0.0.1'
 const LAST_PORT = 0xffff
 const PROTOCOL = 'security.protocol'
 
 export const tapCommands: readonly CommandForm[] = [
-  {
+  withOptions({
     words: 'tap',
     help: 'Proxy another Kafka cluster and show its traffic in the web console',
     options: {
@@ -71,7 +72,7 @@ export const tapCommands: readonly CommandForm[] = [
       await tap.close()
       return { json: undefined, lines: [] }
     },
-  },
+  }),
 ]
 
 /** @throws UsageError */
@@ -90,32 +91,16 @@ function withTls(properties: ClientProperties): ClientProperties {
 }
 
 export const decodeCommands: readonly CommandForm[] = [
-  {
+  withOptions({
     words: 'decode',
     args: ['[FILE|BYTES...]'],
     help: "Decode Kafka data field by field: frames in hex or base64, packet captures, or a broker's files and directories. Reads stdin without arguments.",
-    options: {
-      'response-to': {
-        value: 'API:VERSION',
-        help: 'Decode as the response to this request, such as Fetch:17 (default: guessed)',
-      },
-      as: {
-        value: 'STRUCTURE',
-        help: 'Decode as a request, subscription or assignment (default: detect)',
-      },
-      filter: {
-        value: 'TEXT',
-        help: "Show only matching exchanges of a capture, for example 'api:Fetch client:billing error:* -topic:orders slower:100'",
-      },
-      export: {
-        help: "Print the records of a partition's directory or a stray log, for samsa import",
-      },
-    },
+    options: decodeOptions,
     run: async (call) => {
       // Loaded on demand, because other commands do not need it.
       const { decode } = await import('./decode/decode.js')
       await decode(call)
       return { json: undefined, lines: [] }
     },
-  },
+  }),
 ]

@@ -9,7 +9,7 @@ import {
 import type { StartOptions } from '../../../harness/options/start-options.js'
 import { type JsonSchema, validationError } from '../../../http/schema.js'
 import { parseChoice, parsePort } from '../../parsing/option-values.js'
-import type { Options, ParsedArguments } from '../../parsing/parser.js'
+import type { Options, UncheckedArguments } from '../../parsing/parser.js'
 import { isUnsignedInteger, UsageError } from '../../parsing/usage.js'
 
 /** The options whose flags have a parser of their own. */
@@ -34,13 +34,13 @@ export const DECLARED_FLAGS: Options = Object.fromEntries(
 )
 
 /** The option of an absent flag is undefined. @throws UsageError */
-export const parseDeclaredFlags = (parsed: ParsedArguments): Omit<StartOptions, CustomOption> =>
+export const parseDeclaredFlags = (parsed: UncheckedArguments): Omit<StartOptions, CustomOption> =>
   Object.fromEntries(
     DECLARED.map(({ name, schema }) => [name, parseFlag(parsed, flagNameOf(name), schema)]),
   )
 
-function parseFlag(parsed: ParsedArguments, flag: string, schema: JsonSchema): unknown {
-  if (!parsed.has(flag)) return undefined
+function parseFlag(parsed: UncheckedArguments, flag: string, schema: JsonSchema): unknown {
+  if (!parsed.isGiven(flag)) return undefined
   if (schema.type === 'boolean') return true
   const choices = choicesOf(schema)
   if (choices !== undefined) return parseChoice(parsed, flag, choices)

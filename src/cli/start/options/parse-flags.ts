@@ -5,12 +5,12 @@ import { parseFault } from '../../../harness/faults/fault-text.js'
 import { MAX_NODES } from '../../../harness/options/option-table.js'
 import { type IamUsers, parseIamUsers } from '../../../security/sasl/iam/users.js'
 import { parseChoice, parsePort, parseSetting } from '../../parsing/option-values.js'
-import type { ParsedArguments } from '../../parsing/parser.js'
+import type { Options, UncheckedArguments } from '../../parsing/parser.js'
 import { UsageError } from '../../parsing/usage.js'
 import { LOG_LEVELS } from '../../terminal/log-levels.js'
 import type { CommandOptions } from './arguments.js'
 import { type CustomOption, parseDeclaredFlags } from './declared-flags.js'
-import { START_FLAGS } from './start-command.js'
+import { START_FLAGS, type StartFlags } from './start-command.js'
 
 /** An empty value usually comes from an unset shell variable, and as a path means the working directory. */
 const NON_EMPTY = [
@@ -26,18 +26,12 @@ const NON_EMPTY = [
 ]
 
 /** Converts flags to options. The option of an absent flag is undefined. @throws UsageError */
-export function parseFlags(
-  parsed: ParsedArguments,
-): CommandOptions & Record<CustomOption, unknown> {
-  const { has, value, values } = parsed
+export function parseFlags(parsed: StartFlags): CommandOptions & Record<CustomOption, unknown> {
+  const { has, isGiven, value, values } = parsed
   // This comes first, so that no error quotes the secret of `--iam-user KEY_ID SECRET`.
   const iamUsers = parseIamOption(parsed)
   const configFile = parseConfigFile(parsed)
-  for (const name of NON_EMPTY) {
-    if ((START_FLAGS[name]!.multiple ? values(name) : [value(name)]).includes('')) {
-      throw new UsageError(`--${name} must not be empty`)
-    }
-  }
+  requireNonEmpty(parsed)
   const registryPort = parsePort(parsed, 'schema-registry')
   return {
     ...parseDeclaredFlags(parsed),
@@ -51,9 +45,9 @@ export function parseFlags(
     memory: has('memory'),
     tls: has('tls') || undefined,
     tlsHosts: values('tls-host'),
-    users: has('user') ? Object.fromEntries(values('user').map(parseUser)) : undefined,
+    users: isGiven('user') ? Object.fromEntries(values('user').map(parseUser)) : undefined,
     usersFile: value('users'),
-    iamUsers: has('iam-user') ? Object.fromEntries(iamUsers) : undefined,
+    iamUsers: isGiven('iam-user') ? Object.fromEntries(iamUsers) : undefined,
     configFile,
     container: has('container'),
     clusterId: value('cluster-id'),
@@ -71,16 +65,25 @@ export function parseFlags(
   }
 }
 
+function requireNonEmpty({ value, values }: UncheckedArguments): void {
+  const flags: Options = START_FLAGS
+  for (const name of NON_EMPTY) {
+    if ((flags[name]!.multiple ? values(name) : [value(name)]).includes('')) {
+      throw new UsageError(`--${name} must not be empty`)
+    }
+  }
+}
+
 /** Accepts the file as a positional argument too, like `kafka-server-start.sh`. */
-function parseConfigFile({ args: [file], value }: ParsedArguments): string | undefined {
+function parseConfigFile({ args: [file], value }: StartFlags): string | undefined {
   if (file === undefined) return value('config')
   if (/[./\\]/.test(file) && value('config') === undefined) return file
   throw new UsageError(`unexpected argument '${file}'`)
 }
 
-function parseConsolePort(parsed: ParsedArguments): number | false | undefined {
+function parseConsolePort(parsed: StartFlags): number | false | undefined {
   if (!parsed.has('no-console')) return parsePort(parsed, 'console-port')
-  if (parsed.has('console-port'))
+  if (parsed.isGiven('console-port'))
     throw new UsageError('--console-port cannot be used with --no-console')
   return false
 }
@@ -109,7 +112,7 @@ function parseUser(text: string): readonly [name: string, password: string | und
   throw new UsageError('--user: expected NAME or NAME:PASSWORD')
 }
 
-function parseIamOption({ values }: ParsedArguments): IamUsers {
+function parseIamOption({ values }: StartFlags): IamUsers {
   try {
     return parseIamUsers(values('iam-user'), '--iam-user')
   } catch (error) {

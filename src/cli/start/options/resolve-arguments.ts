@@ -18,14 +18,14 @@ import {
   findProjectFile,
 } from '../../discovery/project-discovery.js'
 import type { Environment } from '../../parsing/environment.js'
-import type { ParsedArguments } from '../../parsing/parser.js'
+import { optionNames } from '../../parsing/options.js'
 import { createRootCommand, parseCommand } from '../../parsing/parser.js'
 import { UsageError } from '../../parsing/usage.js'
 import { printWarning } from '../../terminal/terminal.js'
 import type { CommandOptions, StartArguments } from './arguments.js'
 import { checkArguments } from './check-arguments.js'
 import { parseFlags } from './parse-flags.js'
-import { START } from './start-command.js'
+import { START, START_FLAGS, type StartFlags } from './start-command.js'
 
 /** Holds the path of a file with a {@link BrokerProject}, whose options replace the project's current files. */
 export const RESTORE_VARIABLE = 'SAMSA_RESTORED_PROJECT'
@@ -35,7 +35,7 @@ export const RESTORE_VARIABLE = 'SAMSA_RESTORED_PROJECT'
  * @throws UsageError, or TypeError for an invalid project file
  */
 export async function resolveStartArguments(
-  parsed: ParsedArguments,
+  parsed: StartFlags,
   environment: Environment,
   adaptProject = (project: Project): Project => project,
 ): Promise<StartArguments> {
@@ -46,7 +46,7 @@ export async function resolveStartArguments(
   const path = parsed.has('no-project') ? undefined : (parsed.value('project') ?? findProjectFile())
   if (path === undefined) return withoutProjectFile(toStartArguments(given), parsed)
   if (path === '') throw new UsageError('--project must not be empty')
-  if (isTestBroker(given) && !parsed.has('project')) {
+  if (isTestBroker(given) && !parsed.isGiven('project')) {
     const projectNote = `it ignores ${path}, like every test broker without --project`
     return { ...toStartArguments(given), projectNote }
   }
@@ -120,11 +120,11 @@ function toStartArguments({ schemaRegistry, ...options }: CommandOptions): Start
 
 /** Like {@link resolveStartArguments}, but also reports the project files that the start does not read. */
 export async function resolveStartCommand(
-  parsed: ParsedArguments,
+  parsed: StartFlags,
   environment: Environment,
 ): Promise<StartArguments> {
   const args = await resolveStartArguments(parsed, environment)
-  if (args.project !== undefined && !parsed.has('project')) {
+  if (args.project !== undefined && !parsed.isGiven('project')) {
     for (const sentence of describeIgnoredFiles()) printWarning(sentence)
   }
   return args
@@ -134,7 +134,7 @@ export async function resolveStartCommand(
 export const resolveDefaultStart = (environment: Environment): Promise<StartArguments> =>
   resolveStartArguments(parseStartCommand([]), environment)
 
-function parseStartCommand(args: readonly string[]): ParsedArguments {
+function parseStartCommand(args: readonly string[]): StartFlags {
   const result = parseCommand(createRootCommand(), START, args)
   if ('help' in result) throw new UsageError('--help is not a node option')
   return result.parsed
@@ -143,16 +143,15 @@ function parseStartCommand(args: readonly string[]): ParsedArguments {
 /** Flags that affect only how the command runs and reports. */
 const NEUTRAL_FLAGS: readonly string[] = ['background', 'json', 'log-level']
 
-function hasFlags(parsed: ParsedArguments): boolean {
-  const names = Object.keys({ ...START.common, ...START.forms[0]!.options })
+function hasFlags(parsed: StartFlags): boolean {
   return (
     parsed.args.length > 0 ||
-    names.some((name) => parsed.has(name) && !NEUTRAL_FLAGS.includes(name))
+    optionNames(START_FLAGS).some((name) => parsed.isGiven(name) && !NEUTRAL_FLAGS.includes(name))
   )
 }
 
 /** Without a project file, a broker belongs to the working directory. */
-function withoutProjectFile(args: StartArguments, parsed: ParsedArguments): StartArguments {
+function withoutProjectFile(args: StartArguments, parsed: StartFlags): StartArguments {
   const directory = currentDirectory()
   if (directory === undefined || parsed.has('no-project') || isTestBroker(args)) return args
   const project = {

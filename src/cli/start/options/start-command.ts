@@ -3,11 +3,16 @@ import {
   DEFAULT_PORT,
   DEFAULT_REGISTRY_PORT,
 } from '../../discovery/default-address.js'
-import { type CommandDefinition, HELP_OPTION, type Options } from '../../parsing/parser.js'
+import {
+  type CommandDefinition,
+  HELP_OPTION,
+  type Options,
+  type ParsedArguments,
+} from '../../parsing/parser.js'
 import { LOG_LEVELS } from '../../terminal/log-levels.js'
 import { DECLARED_FLAGS } from './declared-flags.js'
 
-export const START_FLAGS: Options = {
+export const START_FLAGS = {
   project: {
     value: 'FILE',
     help: 'Read options and seeds from this project file (default: ./samsa.config.yaml, if it exists)',
@@ -98,7 +103,9 @@ export const START_FLAGS: Options = {
     help: 'Inject a fault, given as JSON or like error:Produce:NOT_LEADER_OR_FOLLOWER,topic=orders,times=2',
   },
   version: { short: 'v', help: 'Print the version' },
-}
+} satisfies Options
+
+export type StartFlags = ParsedArguments<typeof START_FLAGS>
 
 export const START: CommandDefinition = {
   name: 'start',

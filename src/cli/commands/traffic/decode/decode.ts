@@ -14,7 +14,6 @@ import { parseResponseTo } from '../../../../traffic/decode/frames.js'
 import type { Section } from '../../../../traffic/decode/section.js'
 import { bytesOfText } from '../../../../traffic/decode/text-bytes.js'
 import { TextBytesError } from '../../../../traffic/decode/text-bytes-error.js'
-import type { CommandContext } from '../../../context/command.js'
 import { UsageError } from '../../../parsing/usage.js'
 import {
   flushStdout,
@@ -24,6 +23,7 @@ import {
 } from '../../../terminal/terminal.js'
 import { exportLog } from './export-log.js'
 import { sectionLines } from './lines.js'
+import type { DecodeCall } from './options.js'
 
 const STANDARD_INPUT = '-'
 /** Limits per batch or frame. A large batch has a million annotations. */
@@ -42,7 +42,7 @@ interface Source {
  *
  * @throws UsageError if the input is not Kafka data
  */
-export async function decode(call: CommandContext): Promise<void> {
+export async function decode(call: DecodeCall): Promise<void> {
   if (call.has('export')) return exportDirectory(call)
   const apiVersion = call.value('response-to')
   const requestVersion = apiVersion === undefined ? undefined : parseResponseTo(apiVersion)
@@ -65,18 +65,18 @@ export async function decode(call: CommandContext): Promise<void> {
 }
 
 /** @throws UsageError */
-function structureOf(call: CommandContext): Structure | undefined {
+function structureOf(call: DecodeCall): Structure | undefined {
   const text = call.value('as')
   if (text === undefined) return undefined
-  const conflict = ['filter', 'response-to'].find((name) => call.has(name))
+  const conflict = (['filter', 'response-to'] as const).find(call.isGiven)
   if (conflict !== undefined) throw new UsageError(`--as cannot be combined with --${conflict}`)
   const structure = STRUCTURES.find((each) => each === text)
   if (structure !== undefined) return structure
   throw new UsageError(`--as ${text}: expected one of ${STRUCTURES.join(', ')}`)
 }
 
-function exportDirectory(call: CommandContext): Promise<void> {
-  const conflict = ['as', 'filter', 'response-to'].find((name) => call.value(name) !== undefined)
+function exportDirectory(call: DecodeCall): Promise<void> {
+  const conflict = (['as', 'filter', 'response-to'] as const).find(call.isGiven)
   if (conflict !== undefined) throw new UsageError(`--export cannot be combined with --${conflict}`)
   if (call.args.length !== 1) {
     throw new UsageError(`--export: expected one directory, but got ${call.args.length}`)

@@ -1,0 +1,24 @@
+import type { CommandContext } from '../../context/command.js'
+import type { Options } from '../../parsing/options.js'
+
+export const initOptions = {
+  from: {
+    value: 'HOST:PORT',
+    help: 'Copy the topics of this Kafka cluster, with their partition counts and configs but without records',
+  },
+  'schema-registry': {
+    value: 'URL',
+    help: 'With --from, also copy the latest schemas of this registry',
+  },
+  topics: {
+    value: 'REGEX',
+    help: 'With --from, copy only the topics whose whole name matches, and their subjects',
+  },
+  'command-config': {
+    value: 'FILE',
+    help: 'Client properties file with TLS and SASL settings for --from',
+  },
+  'print-schema': { help: "Print the file's JSON Schema for editors, and write nothing" },
+} satisfies Options
+
+export type InitCall = CommandContext<typeof initOptions>

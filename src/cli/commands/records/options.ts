@@ -1,0 +1,308 @@
+// The options of the commands that read and write records.
+
+import type { CommandContext } from '../../context/command.js'
+import { type OptionName, type Options, optionNames } from '../../parsing/options.js'
+import { recordOptions, registryOption } from '../common/record-options.js'
+
+const schemaFileOption = (part: string) => ({
+  value: 'FILE',
+  help: `Decode ${part}s with this .avsc or .proto file`,
+})
+
+const messageOption = (part: string) => ({
+  value: 'NAME',
+  help: `Protobuf message of the ${part} (default: the first)`,
+})
+
+export const localSchemaOptions = {
+  'value-schema': schemaFileOption('value'),
+  'value-message': messageOption('values'),
+  'key-schema': schemaFileOption('key'),
+  'key-message': messageOption('keys'),
+  'proto-path': {
+    value: 'DIR',
+    help: 'Search this directory for Protobuf imports',
+    multiple: true,
+  },
+} satisfies Options
+
+const fromOption = {
+  value: 'PLACE',
+  short: 'o',
+  help: "Start at earliest, latest, an offset, a date, @UNIX_MS, or a relative time such as '1h ago'",
+}
+
+const untilOption = {
+  value: 'PLACE',
+  help: 'Stop before this offset, or select only the records before this date, @UNIX_MS or relative time',
+}
+
+const byPositionOption = {
+  help: 'Stop at the first record at or after the --until time, and include older records after the --from time',
+}
+
+const corruptOption = (byDefault: string) => ({
+  value: 'ACTION',
+  help: `Handle a batch that does not match its CRC: fail, skip or read (default: ${byDefault})`,
+})
+
+const filterOptions = {
+  key: { value: 'TEXT', help: 'Select only records with this key' },
+  search: {
+    value: 'TEXT',
+    help: 'Select only records with this text in the key, the value or a header',
+    multiple: true,
+  },
+  filter: {
+    value: 'CONDITION',
+    help: 'Test a field of the value with = != < <= > >= or ~ (regular expression), as in total>100',
+    multiple: true,
+  },
+  'key-filter': { value: 'CONDITION', help: 'Test a field of the key', multiple: true },
+} satisfies Options
+
+const valueSubjectOptions = {
+  'value-subject': {
+    value: 'SUBJECT',
+    help: "Serialize the value from JSON with this subject's schema",
+  },
+  'value-version': { value: 'N', help: "Version of the value's schema (default: latest)" },
+  'value-message': messageOption('value'),
+} satisfies Options
+
+const keySubjectOptions = {
+  'key-subject': { value: 'SUBJECT', help: "Serialize the key with this subject's schema" },
+  'key-version': { value: 'N', help: "Version of the key's schema (default: latest)" },
+  'key-message': messageOption('key'),
+} satisfies Options
+
+const resumeOption = {
+  value: 'TOKEN',
+  help: 'Continue after a failed write, with the token from its error',
+}
+
+const rangeOptions = {
+  partition: recordOptions.partition,
+  from: {
+    ...fromOption,
+    help: `${fromOption.help}; -N starts N offsets before the end of each partition (default: earliest)`,
+  },
+  until: untilOption,
+  'by-position': byPositionOption,
+  num: { value: 'N', help: 'Stop after N records in total' },
+  last: { value: 'N', help: 'Show only the newest N matching records' },
+} satisfies Options
+
+const contentOptions = {
+  uncommitted: recordOptions.uncommitted,
+  ...filterOptions,
+  format: {
+    value: 'FORMAT',
+    short: 'f',
+    help: 'Print json, or as kcat -f does: %s value, %k key, %h headers, %t topic, %p partition, %o offset, %T timestamp, %S %K %R lengths',
+  },
+  raw: { help: 'Do not decode keys and values with schemas' },
+  'schema-registry': registryOption,
+  ...localSchemaOptions,
+} satisfies Options
+
+export const recordsOptions = {
+  ...rangeOptions,
+  max: {
+    value: 'N',
+    help: 'Maximum records per partition, or in total when filtering, following, formatting, starting at a time or reading several topics (default: 1000; unlimited with --follow or --format)',
+  },
+  all: { help: 'Show all records, without a limit' },
+  follow: { help: 'Print new records until Ctrl-C; with --json, one per line' },
+  ...contentOptions,
+  'on-corrupt': corruptOption('read'),
+} satisfies Options
+
+export const consumeOptions = {
+  ...rangeOptions,
+  exit: { short: 'e', help: 'Exit at the end of the topic' },
+  follow: { help: 'Wait for new records also after --last' },
+  group: { value: 'GROUP', help: 'Join this consumer group, resume at its offsets and commit' },
+  ...contentOptions,
+  'on-corrupt': corruptOption('fail'),
+} satisfies Options
+
+export const resendOptions = {
+  to: {
+    value: 'TOPIC',
+    help: "Produce to this topic (default: the original topic in each record's headers)",
+  },
+  'dry-run': { help: 'Check and count the records, without writing' },
+  resume: resumeOption,
+  partition: recordOptions.partition,
+  from: fromOption,
+  until: untilOption,
+  'by-position': byPositionOption,
+  max: { value: 'N', help: 'Maximum records in total (default: all)' },
+  last: { value: 'N', help: 'Resend only the newest N matching records' },
+  ...filterOptions,
+  'schema-registry': registryOption,
+  ...localSchemaOptions,
+  'on-corrupt': corruptOption('fail'),
+} satisfies Options
+
+export const exportOptions = {
+  partition: { value: 'N', help: 'Export only this partition' },
+  from: fromOption,
+  until: untilOption,
+  'by-position': byPositionOption,
+  max: { value: 'N', help: 'Maximum records in total (default: unlimited)' },
+  last: { value: 'N', help: 'Export only the newest N matching records' },
+  uncommitted: recordOptions.uncommitted,
+  ...filterOptions,
+  ...localSchemaOptions,
+  'schema-registry': {
+    value: 'URL',
+    help: 'Look up schemas in this registry (default: the _schemas topic)',
+  },
+  'skip-schemas': { help: 'Do not include schemas' },
+  'on-corrupt': corruptOption('fail'),
+} satisfies Options
+
+export const produceOptions = {
+  key: { value: 'TEXT', help: 'Set the key' },
+  header: { value: 'NAME=TEXT', help: 'Add a header', multiple: true },
+  partition: { value: 'N', help: 'Produce to this partition' },
+  file: { value: 'FILE', help: 'Read the lines of this file instead of stdin' },
+  'key-separator': { value: 'TEXT', help: 'Split each line into a key and a value' },
+  format: {
+    value: 'FORMAT',
+    short: 'f',
+    help: "Specify the key separator as rpk does, for example '%k:%v\\n'",
+  },
+  tombstone: { help: 'Produce one null value for --key, or else produce empty values as null' },
+  'null-marker': { value: 'TEXT', help: 'Read this text as a null key or value' },
+  resume: resumeOption,
+  ...valueSubjectOptions,
+  ...keySubjectOptions,
+  'key-subject': {
+    value: 'SUBJECT',
+    help: "Serialize the key from JSON with this subject's schema",
+  },
+  'schema-registry': registryOption,
+} satisfies Options
+
+const renumberOption = (part: string) => ({
+  value: 'MODE',
+  help: `Select the ${part}s in which to update a changed schema id: none, decodable or all (default: detect, and stop if ambiguous)`,
+})
+
+const timestampUnitOption = {
+  value: 'UNIT',
+  help: 'Unit of numeric timestamps: s, ms, us, ns, or date for 20260115',
+}
+
+const rateOption = {
+  value: 'N',
+  help: 'Records per second, such as 0.5 or 1000 (default: unlimited)',
+}
+
+export const importOptions = {
+  'dry-run': { help: 'Check the file and show its first records, without writing' },
+  resume: resumeOption,
+  'partition-by-key': { help: 'Partition by key, and ignore the partitions in the file' },
+  format: {
+    value: 'FORMAT',
+    help: 'Read json, documents (indented JSON), csv, tsv or lines (default: detect)',
+  },
+  'array-field': { value: 'FIELD', help: 'Read the rows from this array in a JSON document' },
+  'key-separator': {
+    value: 'TEXT',
+    help: 'Split each line into a key and a value at this text; \\t is a tab',
+  },
+  'null-marker': {
+    value: 'TEXT',
+    help: 'Store a key or value of a line as null if it equals this text (default: none)',
+  },
+  delimiter: { value: 'CHARACTER', help: 'Split cells at this character (default: detect)' },
+  quoting: {
+    value: 'MODE',
+    help: 'Let quotes enclose cells (csv), or read them as text (none) (default: csv)',
+  },
+  'start-line': {
+    value: 'N',
+    help: 'Skip the title or comments before this line of a table (default: 1)',
+  },
+  'first-row': {
+    value: 'KIND',
+    help: 'Read the first row as header or data (default: detect; data with --columns)',
+  },
+  columns: { value: 'NAMES', help: 'Name the columns, separated by commas' },
+  rows: {
+    value: 'KIND',
+    help: 'Read rows as events (whole values) or records (key and value fields) (default: detect)',
+  },
+  'key-field': { value: 'FIELD', help: 'Take the key from this column or JSON path' },
+  'timestamp-field': { value: 'FIELD', help: 'Take the timestamp from this column or path' },
+  'timestamp-unit': timestampUnitOption,
+  rate: rateOption,
+  speed: {
+    value: 'FACTOR',
+    help: 'Replay from now, with the gaps between the timestamps divided by this factor',
+  },
+  'shift-field': {
+    value: 'FIELD',
+    help: 'Move the time in this field of the value to the time of the replay',
+    multiple: true,
+  },
+  loop: { help: 'Repeat the file until Ctrl-C or --num' },
+  num: { value: 'N', help: 'Stop after this number of records (default: unlimited)' },
+  ...valueSubjectOptions,
+  ...keySubjectOptions,
+  'skip-schemas': { help: 'Do not register the schemas in the file, and keep all schema ids' },
+  'schema-registry': {
+    value: 'URL',
+    help: 'Register schemas with this registry (default: the _schemas topic)',
+  },
+  'renumber-keys': renumberOption('key'),
+  'renumber-values': renumberOption('value'),
+} satisfies Options
+
+export const generateOptions = {
+  num: { value: 'N', help: 'Number of records (default: 10, or unlimited with --rate)' },
+  rate: rateOption,
+  template: {
+    value: 'FILE',
+    help: 'Use this JSON template, with placeholders such as {{person.fullName}}; it can also be inline JSON, or - for stdin',
+  },
+  schema: {
+    value: 'FILE',
+    help: 'Register this .avsc, .proto or .json schema under the subject, and use it',
+  },
+  ...valueSubjectOptions,
+  'value-subject': { value: 'SUBJECT', help: 'Use this subject (default: TOPIC-value)' },
+  'schema-registry': registryOption,
+  'skip-schemas': {
+    help: "Use no registry: write a template's JSON, or the encoding of --schema without a schema id",
+  },
+  'key-field': { value: 'FIELD', help: 'Take the key from this field or JSON path' },
+  ...keySubjectOptions,
+  keys: { value: 'N', help: 'Limit the key field to this number of distinct values' },
+  'timestamp-field': { value: 'FIELD', help: 'Take the timestamp from this field or path' },
+  'timestamp-unit': timestampUnitOption,
+  'random-seed': {
+    value: 'N',
+    help: 'Generate the same records in every run (default: random)',
+  },
+  'dry-run': { help: 'Check and show the first records, without writing' },
+} satisfies Options
+
+export type FilterOption = keyof typeof filterOptions
+export const FILTER_OPTIONS = optionNames(filterOptions)
+
+/** The options of `records` and `consume`. `export` and `resend` share their reader, and declare only some. */
+export type ReadOptions = Partial<typeof recordsOptions & typeof consumeOptions>
+export type ReadOption = OptionName<ReadOptions> | 'json'
+export type ReadCall = CommandContext<ReadOptions>
+export type ProduceOption = keyof typeof produceOptions
+export type ProduceCall = CommandContext<typeof produceOptions>
+export type ImportCall = CommandContext<typeof importOptions>
+export type GenerateCall = CommandContext<typeof generateOptions>
+/** The call of any command that writes records. */
+export type WriteCall = CommandContext<Partial<typeof importOptions>>
+export type SubjectCall = CommandContext<typeof keySubjectOptions & typeof valueSubjectOptions>
