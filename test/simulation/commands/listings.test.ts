@@ -91,7 +91,7 @@ for (const { command, key, api, topic } of LISTINGS) {
     withNames(async (cluster) => {
       cluster.hooks.add(failing(api, 'COORDINATOR_NOT_AVAILABLE'))
       const { exitCode, missing, stderr } = await list(cluster)
-      t.equal(exitCode, 0)
+      t.equal(exitCode, 1)
       t.match(stderr, /warning: the list of \w+ is incomplete: .*broker 1.*NOT_AVAILABLE/)
       t.notMatch(stderr, QUORUM)
       assertMatch(
@@ -111,7 +111,7 @@ for (const { command, key, api, topic } of LISTINGS) {
       const leaders = await leadersOf(cluster, topic)
       for (const id of [CONTROLLER_ID, 2, 3]) cluster.kill(id)
       const { exitCode, names, missing, stderr } = await list(cluster)
-      t.equal(exitCode, 0)
+      t.equal(exitCode, 1)
       const own = NAMES.filter((name) => leaders[partitionForKey(name, leaders.length)] === 1)
       t.not(own.length, 0)
       t.strictSame(names, own)

@@ -12,6 +12,8 @@ export async function warnIfIncomplete(
   if (missing === undefined) return
   const reasons = missing.map(({ message }) => message)
   call.notify(`warning: the ${incompleteText(subject, reasons)}`)
+  // Scripts rely on the exit code when a broker is down.
+  if (missing.some(({ nodeId }) => nodeId !== undefined)) call.setExitCode?.(1)
   const lostQuorum = await call.describeLostQuorum()
   if (lostQuorum !== undefined) call.notify(lostQuorum)
 }
