@@ -223,7 +223,7 @@ export class GroupStateMachine implements StateMachine {
         // Most groups have nothing to expire.
         if (this.#expired(group).length === 0) continue
         const { groupId } = group
-        context.schedule(groupId, 'offset expiration', () => this.#expire(groupId))
+        void context.schedule(groupId, 'offset expiration', () => this.#expire(groupId))
       }
       this.#scheduleExpiration()
       return EMPTY_OUTCOME

@@ -257,8 +257,8 @@ export class PartitionCoordinator<S extends StateMachine> {
       })
   }
 
-  #schedule(key: string, name: string, operation: Operation<void>): void {
-    this.#run(operation, undefined, true).catch((error: unknown) => {
+  #schedule(key: string, name: string, operation: Operation<void>): Promise<void> {
+    return this.#run(operation, undefined, true).catch((error: unknown) => {
       if (isLeadershipLoss(error)) return
       const { log, logger } = this.options
       logger.warn(

@@ -72,8 +72,9 @@ export interface StateMachineContext {
    * Runs an internal operation after the current one.
    *
    * @param key the group or transactional id, logged with `name` if the operation fails
+   * @returns resolves when it is committed or has failed
    */
-  schedule(key: string, name: string, operation: Operation<void>): void
+  schedule(key: string, name: string, operation: Operation<void>): Promise<void>
   /**
    * Runs `update` once all replayed records are committed, before the responses that wait for them.
    * Updates run in order. They maintain the copy of the state from which reads are answered.

@@ -56,7 +56,7 @@ export class ClassicGroups {
     const { groupMaxSize } = this.services.config
     if (group.size <= groupMaxSize) return
     // The maximum size was lowered. Rebalance, keeping the members that rejoin first.
-    this.services.context.schedule(group.groupId, 'oversized group rebalance', () => ({
+    void this.services.context.schedule(group.groupId, 'oversized group rebalance', () => ({
       records: this.rebalance.prepare(
         group,
         `group size ${group.size} exceeds group.max.size (${groupMaxSize})`,

@@ -101,7 +101,7 @@ export class SyncGroup {
     const { groups, context } = this.services
     const { code } = asResponseError(error)
     this.rebalance.failSyncs(group, code)
-    context.schedule(group.groupId, 'rebalance after a failed sync', () => ({
+    void context.schedule(group.groupId, 'rebalance after a failed sync', () => ({
       records:
         groups.get(group.groupId) === group && group.state === 'CompletingRebalance'
           ? this.rebalance.prepareOrCompleteJoin(group, 'failed to write the group assignment')

@@ -111,7 +111,7 @@ export class RegexSubscriptions {
         const results = [...resolved].map(
           ([regex, topics]) => [regex, { topics, version, timestampMs }] as const,
         )
-        context.schedule(groupId, 'regex resolution', () =>
+        void context.schedule(groupId, 'regex resolution', () =>
           this.#onResolved(groupId, new Map(results)),
         )
       })

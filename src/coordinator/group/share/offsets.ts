@@ -208,7 +208,7 @@ export class ShareGroupOffsets {
 
   #completeDeletion(groupId: string, topicIds: readonly string[]): void {
     if (topicIds.length === 0) return
-    this.services.context.schedule(groupId, 'share state deletion', () => {
+    void this.services.context.schedule(groupId, 'share state deletion', () => {
       const state = this.services.groups.share.get(groupId)?.recordedState
       if (state === undefined) return EMPTY_OUTCOME
       const deleting = new Set([...state.deleting].filter((topicId) => !topicIds.includes(topicId)))

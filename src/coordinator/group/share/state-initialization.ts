@@ -69,7 +69,7 @@ export class StateInitialization {
         if (failed === undefined) return
         const reason = errorName(failed.errorCode)
         this.services.logger.error({ groupId, reason }, 'failed to initialize share partitions')
-        this.#record(groupId, results, false)
+        void this.#record(groupId, results, false)
       })
       .catch((error: unknown) => {
         const message = 'failed to initialize share partitions'
@@ -84,22 +84,31 @@ export class StateInitialization {
   ): Promise<readonly SharePersisted[]> {
     const results = await this.services.sharePersister().initialize(groupId, partitions)
     if (results.every(({ errorCode }) => errorCode === ErrorCode.NONE)) {
-      this.#record(groupId, results, true)
+      // The client that set the offsets may read them next.
+      await this.#record(groupId, results, true)
     }
     return results
   }
 
-  #record(groupId: string, partitions: readonly SharePartitionId[], isDone: boolean): void {
-    this.services.context.schedule(groupId, 'share state initialization', (): Outcome<void> => {
-      const { groups, metadata } = this.services
-      const state = groups.share.get(groupId)?.statePartitions
-      if (state === undefined) return EMPTY_OUTCOME
-      const topics = this.#topicsOf(partitions)
-      const initializing = without(state.initializing, topics)
-      const initialized = isDone ? union(state.initialized, topics) : state.initialized
-      const next = { ...state, initializing, initialized }
-      return { records: [statePartitionsRecord(groupId, next, metadata)], response: undefined }
-    })
+  #record(
+    groupId: string,
+    partitions: readonly SharePartitionId[],
+    isDone: boolean,
+  ): Promise<void> {
+    return this.services.context.schedule(
+      groupId,
+      'share state initialization',
+      (): Outcome<void> => {
+        const { groups, metadata } = this.services
+        const state = groups.share.get(groupId)?.statePartitions
+        if (state === undefined) return EMPTY_OUTCOME
+        const topics = this.#topicsOf(partitions)
+        const initializing = without(state.initializing, topics)
+        const initialized = isDone ? union(state.initialized, topics) : state.initialized
+        const next = { ...state, initializing, initialized }
+        return { records: [statePartitionsRecord(groupId, next, metadata)], response: undefined }
+      },
+    )
   }
 
   #topicsOf(partitions: readonly SharePartitionId[]): StateTopics {
