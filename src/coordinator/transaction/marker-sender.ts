@@ -180,7 +180,7 @@ export class MarkerSender {
 
   #complete(completion: PendingCompletion): void {
     const { transactionalId } = completion.transaction
-    this.services.context.schedule(transactionalId, 'transaction completion', () =>
+    void this.services.context.schedule(transactionalId, 'transaction completion', () =>
       this.#completion(completion),
     )
   }

@@ -362,7 +362,9 @@ export class TransactionCoordinator {
     transactionalId: string,
     operation: (machine: TransactionStateMachine) => Outcome<R>,
   ): Promise<R> {
-    return this.#runtime.run(this.partitionFor(transactionalId), operation)
+    return this.#runtime.run(this.partitionFor(transactionalId), (machine) =>
+      machine.decide(transactionalId, () => operation(machine)),
+    )
   }
 
   #runWithProducerId<R>(

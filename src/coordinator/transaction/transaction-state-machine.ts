@@ -1,4 +1,4 @@
-import { ErrorCode } from '../../protocol/errors.js'
+import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import type { TransactionLogKey } from '../../protocol/schema/transaction-records.js'
 import type { CoordinatorRecord } from '../runtime/record.js'
 import { EMPTY_OUTCOME, type Outcome, type StateMachine } from '../runtime/state-machine.js'
@@ -176,10 +176,28 @@ export class TransactionStateMachine implements StateMachine {
     return isIdle(state) && lastUpdateTimestampMs <= nowMs - transactionalIdExpirationMs
   }
 
+  /**
+   * Runs the decision of a client's request. An uncommitted change can still be lost, so it must not
+   * cause a rejection, which is usually fatal for the producer.
+   *
+   * @throws KafkaError the decision's error, or CONCURRENT_TRANSACTIONS
+   */
+  decide<R>(transactionalId: string, decision: () => Outcome<R>): Outcome<R> {
+    try {
+      return decision()
+    } catch (error) {
+      if (!(error instanceof KafkaError) || this.#isCommitted(transactionalId)) throw error
+      throw new KafkaError(ErrorCode.CONCURRENT_TRANSACTIONS)
+    }
+  }
+
+  #isCommitted(transactionalId: string): boolean {
+    return this.#committed.get(transactionalId) === this.#transactions.get(transactionalId)
+  }
+
   /** Returns an outcome without records. It waits only if the transaction itself is uncommitted. */
-  #unchanged<R>(current: Transaction, response: R): Outcome<R> {
-    const isImmediate = this.#committed.get(current.transactionalId) === current
-    return { records: [], response, isImmediate }
+  #unchanged<R>({ transactionalId }: Transaction, response: R): Outcome<R> {
+    return { records: [], response, isImmediate: this.#isCommitted(transactionalId) }
   }
 
   /** Aborts a transaction and fences its producer. */
@@ -207,7 +225,7 @@ export class TransactionStateMachine implements StateMachine {
   }
 
   #sendMarkersWhenCommitted(transactionalId: string): void {
-    this.services.context.schedule(transactionalId, 'transaction markers', () => ({
+    void this.services.context.schedule(transactionalId, 'transaction markers', () => ({
       records: [],
       response: undefined,
       completed: (error) => {

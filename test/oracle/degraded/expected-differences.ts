@@ -29,12 +29,7 @@ export const expectedDifferences: readonly ExpectedDifference[] = [
     states: UNCOMMITTED,
     results: {
       'broker 1: AddPartitionsToTxn v3, mine, already added': `${TIMED_OUT} NONE`,
-      'broker 1: InitProducerId v5, an unknown producer': 'PRODUCER_FENCED',
-      'broker 1: AddPartitionsToTxn v3, one topic': 'INVALID_PRODUCER_ID_MAPPING NONE',
-      'broker 1: AddOffsetsToTxn v4, an unknown producer': 'INVALID_PRODUCER_ID_MAPPING',
-      'broker 1: EndTxn v5, an unknown producer': 'INVALID_PRODUCER_ID_MAPPING',
-      'broker 1: TxnOffsetCommit v5, an unknown producer':
-        'INVALID_PRODUCER_ID_MAPPING UNKNOWN_TOPIC_OR_PARTITION',
+      'broker 1: EndTxn v3, mine, a wrong epoch': 'CONCURRENT_TRANSACTIONS',
     },
   },
   {

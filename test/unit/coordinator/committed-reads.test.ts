@@ -139,3 +139,14 @@ t.test('a repeated EndTxn does not wait for another transaction', async (t) => {
   await settle()
   t.equal(await transactions.endClassic(producer), ErrorCode.NONE)
 })
+
+t.test('a producer is fenced only by a committed epoch', async (t) => {
+  const transactions = new TestTransactions()
+  const producer = await transactions.producer()
+  transactions.log.holdsCommits = true
+  void transactions.init()
+  await settle()
+  t.strictSame(await transactions.add(producer), [ErrorCode.CONCURRENT_TRANSACTIONS])
+  transactions.log.commit()
+  t.strictSame(await transactions.add(producer), [ErrorCode.PRODUCER_FENCED])
+})
