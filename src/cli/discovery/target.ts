@@ -1,7 +1,8 @@
 import { currentDirectory } from '../../env/disk/absolute-path.js'
 import type { Environment } from '../parsing/environment.js'
+import { UsageError } from '../parsing/usage.js'
 import { bootstrapAddresses, readAliases } from './bootstrap.js'
-import { type BrokerRecord, localAddressOf } from './broker-record.js'
+import { type BrokerRecord, type BrokerState, localAddressOf } from './broker-record.js'
 import { DEFAULT_ADDRESS, DEFAULT_HOST, DEFAULT_PORT } from './default-address.js'
 import {
   findBrokerAt,
@@ -53,43 +54,94 @@ export async function chooseTarget(
   const project = findProject()
   if (project === undefined) return targetAt(alias ?? DEFAULT_ADDRESS)
   return withProjectLock(project, async () =>
-    targetAt(await projectBootstrap(project, alias, environment)),
+    targetAt(projectBootstrap(await collectFacts(project, alias, environment))),
   )
 }
 
-async function projectBootstrap(
+/** The facts that select a target inside a project. A broker is given by its address, if it is running. */
+interface Facts {
+  readonly ownBroker: string | undefined
+  /** Whether the command runs in the project's directory, and its broker was started from the file without flags. */
+  readonly isOwnFromFile: boolean
+  /** The port in the working directory's project file, as an address. */
+  readonly filePort: string | undefined
+  /** Whether that port has a local broker that is not another project's. */
+  readonly isFilePortUsable: boolean
+  readonly alias: string | undefined
+  readonly isAliasOfOtherProject: boolean
+  /** A broker that was started in the working directory. */
+  readonly startedHere: string | undefined
+  /** The broker of another file in the directory of the project file. */
+  readonly otherFileBroker: string | undefined
+}
+
+/** The first rule that returns an address applies. `docs/reference/project-file.md` has the same table. */
+const RULES: Readonly<Record<string, (facts: Facts) => string | false | undefined>> = {
+  // The broker has the port that the file had at its start. An unfinished edit does not affect it.
+  startedFromFile: (facts) => facts.isOwnFromFile && facts.ownBroker,
+  usableFilePort: (facts) => facts.isFilePortUsable && facts.filePort,
+  ownInsteadOfFilePort: (facts) => facts.filePort !== undefined && facts.ownBroker,
+  filePort: (facts) => facts.filePort,
+  ownInsteadOfAlias: (facts) => facts.isAliasOfOtherProject && facts.ownBroker,
+  alias: (facts) => facts.alias,
+  startedHere: (facts) => facts.startedHere,
+  own: (facts) => facts.ownBroker,
+  otherFile: (facts) => facts.otherFileBroker,
+}
+
+function projectBootstrap(facts: Facts): string {
+  const addresses = Object.values(RULES).map((rule) => rule(facts))
+  return addresses.find((each) => typeof each === 'string') ?? DEFAULT_ADDRESS
+}
+
+/** @throws TypeError if the project file's port is needed, and the file is invalid */
+async function collectFacts(
   project: LocalProject,
   alias: string | undefined,
   environment: Environment,
-): Promise<string> {
-  const here = currentDirectory()
+): Promise<Facts> {
   const found = (await findProjectBroker(project, environment))?.state
   // A broker that only stands in for the project's has other data.
   const own = found && belongsTo(found, project) ? found : undefined
-  if (project.directory === here) {
-    // The broker has the port that the file had at its start. An unfinished edit does not affect it.
-    if (own?.project?.file !== undefined && !own.project.hasFlags) return localAddressOf(own)
-    const port = await projectPort()
-    if (port !== undefined) {
-      const atPort = await findBrokerAt([{ host: DEFAULT_HOST, port }], environment)
-      const isUsable = atPort !== undefined && otherOwnerOf(atPort.state) === undefined
-      return own === undefined || isUsable ? `${DEFAULT_HOST}:${port}` : localAddressOf(own)
-    }
+  const isAtRoot = project.directory === currentDirectory()
+  const isOwnFromFile = isAtRoot && own?.project?.file !== undefined && !own.project.hasFlags
+  const port = isAtRoot && !isOwnFromFile ? await projectPort() : undefined
+  const filePort = port === undefined ? undefined : `${DEFAULT_HOST}:${port}`
+  const atFilePort = await brokerAt(filePort, environment)
+  const atAlias = await brokerAt(alias, environment)
+  const ofOtherFile =
+    project.file === undefined ? undefined : await findBrokerOfDirectory(project, environment)
+  return {
+    ownBroker: own && localAddressOf(own),
+    isOwnFromFile,
+    filePort,
+    isFilePortUsable: atFilePort !== undefined && otherOwnerOf(atFilePort) === undefined,
+    alias,
+    isAliasOfOtherProject: atAlias !== undefined && otherOwnerOf(atAlias) !== undefined,
+    startedHere: await addressStartedHere(environment),
+    otherFileBroker: ofOtherFile && localAddressOf(ofOtherFile.state),
   }
-  if (alias !== undefined) {
-    const atAlias = own && (await findBrokerAt(bootstrapAddresses(alias), environment))
-    return atAlias && otherOwnerOf(atAlias.state) !== undefined ? localAddressOf(own) : alias
+}
+
+async function brokerAt(
+  bootstrap: string | undefined,
+  environment: Environment,
+): Promise<BrokerState | undefined> {
+  if (bootstrap === undefined) return undefined
+  try {
+    return (await findBrokerAt(bootstrapAddresses(bootstrap), environment))?.state
+  } catch (error) {
+    // An invalid alias fails the command only if a rule selects it.
+    if (error instanceof UsageError) return undefined
+    throw error
   }
-  const startedHere = await runningBrokers(
-    environment,
-    ({ state }) => state.workingDirectory === here,
-  )
-  if (startedHere.some(({ clientPorts }) => clientPorts.includes(DEFAULT_PORT)))
-    return DEFAULT_ADDRESS
+}
+
+async function addressStartedHere(environment: Environment): Promise<string | undefined> {
+  const here = currentDirectory()
+  const brokers = await runningBrokers(environment, ({ state }) => state.workingDirectory === here)
+  if (brokers.some(({ clientPorts }) => clientPorts.includes(DEFAULT_PORT))) return DEFAULT_ADDRESS
   // The broker of a test has no project.
-  const nearest = startedHere.find(({ state }) => state.project !== undefined)?.state ?? own
-  if (nearest !== undefined) return localAddressOf(nearest)
-  if (project.file === undefined) return DEFAULT_ADDRESS
-  const ofOtherFile = await findBrokerOfDirectory(project, environment)
-  return ofOtherFile === undefined ? DEFAULT_ADDRESS : localAddressOf(ofOtherFile.state)
+  const newest = brokers.find(({ state }) => state.project !== undefined)
+  return newest && localAddressOf(newest.state)
 }
