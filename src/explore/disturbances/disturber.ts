@@ -28,7 +28,7 @@ export interface DisturberOptions
   readonly isTarget: (exchange: Exchange) => boolean
   readonly traffic: Traffic
   readonly held: HeldPartitions
-  readonly stuck: KnownHangs
+  readonly knownHangs: KnownHangs
   /** Called for each data step that the broker has accepted. */
   readonly onProgress: (step: Step) => void
 }
@@ -82,7 +82,7 @@ export class Disturber implements RequestInterceptor {
   intercept(exchange: Exchange, proceed: Proceed): Response | Promise<Response> {
     if (this.options.clock.isOver || !this.options.isTarget(exchange)) return proceed()
     return this.#handle(exchange, proceed).then((response) => {
-      this.options.stuck.observe(exchange, response)
+      this.options.knownHangs.observe(exchange, response)
       return response
     })
   }

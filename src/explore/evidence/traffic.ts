@@ -33,7 +33,7 @@ const MAX_BATCH_BYTES = 64 * 1024 * 1024
 const EARLIEST_TIMESTAMP = -2
 
 /** A client setting or behaviour that the requests reveal. */
-export type Habit =
+export type ClientBehaviour =
   | 'plain-producer'
   | 'no-acks'
   | 'read-uncommitted'
@@ -76,7 +76,7 @@ export class Traffic {
   /** The requests that move records or offsets. */
   readonly steps: Step[] = []
   readonly setupSteps: Step[] = []
-  readonly habits = new Set<Habit>()
+  readonly behaviours = new Set<ClientBehaviour>()
   readonly groups = new Set<string>()
   /** The topics that the clients wrote to. */
   readonly outputs = new Set<string>()
@@ -157,7 +157,7 @@ export class Traffic {
     const api = apiName(context.apiKey)
     const { groupId, transactionalId } = request as Record<string, unknown>
     if (typeof groupId === 'string') this.groups.add(groupId)
-    if (transactionalId) this.habits.add('transactions')
+    if (transactionalId) this.behaviours.add('transactions')
     if (api === 'ListOffsets') this.#noteLookups(request as ListOffsetsRequest)
     // Such a request lists only the brokers.
     if (api === 'Metadata' && (request as MetadataRequest).topics?.length === 0) return undefined
@@ -263,7 +263,7 @@ export class Traffic {
       const committed = [...this.groups].map(
         (id) => this.#offsets.get(`${topic}/${partition}/${id}`) ?? 0,
       )
-      if (committed.length > 0 && offset < Math.min(...committed)) this.habits.add('rewinds')
+      if (committed.length > 0 && offset < Math.min(...committed)) this.behaviours.add('rewinds')
       const known = this.#deliveredEnds.get(place) ?? 0
       increase(this.redelivered, topic, all.filter((each) => each.offset < known).length)
       this.#deliveredEnds.set(place, Math.max(known, last + 1))
@@ -277,14 +277,14 @@ export class Traffic {
   }
 
   #produced({ topicData, acks }: ProduceRequest): readonly Part[] {
-    if (acks === 0) this.habits.add('no-acks')
+    if (acks === 0) this.behaviours.add('no-acks')
     return topicData.flatMap(({ name, topicId, partitionData }) => {
       const topic = this.topicOf(name, topicId)
       return partitionData.flatMap(({ index, records }) => {
         const all = decode(records)
         if (all.length === 0) return []
         this.outputs.add(topic)
-        if (!hasProducerId(records!, 0)) this.habits.add('plain-producer')
+        if (!hasProducerId(records!, 0)) this.behaviours.add('plain-producer')
         // The broker discards an idempotent retry, and an aborted record is no duplicate.
         const duplicateIn = this.#isRetry(records!, all[0]!) ? '' : topic
         const effects = isTransactional(records!, 0)
@@ -327,13 +327,13 @@ export class Traffic {
   #noteLookups({ topics }: ListOffsetsRequest): void {
     for (const { name, partitions } of topics) {
       if (!partitions.some(({ timestamp }) => Number(timestamp) === EARLIEST_TIMESTAMP)) continue
-      this.habits.add('earliest')
+      this.behaviours.add('earliest')
       this.earliestTopics.add(name)
     }
   }
 
   #notePositions({ topics, isolationLevel }: FetchRequest): void {
-    if (isolationLevel === 0) this.habits.add('read-uncommitted')
+    if (isolationLevel === 0) this.behaviours.add('read-uncommitted')
     for (const { topic: name, topicId, partitions } of topics) {
       const topic = this.topicOf(name, topicId)
       const positions = this.positions.get(topic) ?? new Map<number, number>()

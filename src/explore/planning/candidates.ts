@@ -367,14 +367,14 @@ function withErrors(rank: number, ...plan: readonly RequestDisturbance[]): reado
 }
 
 /** Returns the disturbances of the first use of each setup API. */
-function atSetup({ setupSteps, habits }: TrialRecord): readonly Candidate[] {
+function atSetup({ setupSteps, behaviours }: TrialRecord): readonly Candidate[] {
   const apis = new Set(setupSteps.map(({ api }) => api))
   apis.delete('Heartbeat')
   return [...apis].flatMap((api) => {
     const isOffsetLookup = api === 'OffsetFetch' || api === 'ListOffsets'
     const rank = isOffsetLookup ? 9 : 15
     // Without a transactional id, there is no coordinator that could move.
-    if (api === 'InitProducerId' && !habits.has('transactions')) {
+    if (api === 'InitProducerId' && !behaviours.has('transactions')) {
       return { plan: [{ ...at('error', api), error: 'COORDINATOR_LOAD_IN_PROGRESS' }], rank }
     }
     return [

@@ -46,8 +46,8 @@ export class Patience {
   }
 
   /** Returns the timeout in ms with which the test would outlast a trial's recovery. */
-  recommendMs({ plan, durationMs, steps, calmSinceMs, aftermath }: TrialRecord): number {
-    const lastMs = Math.max(durationMs, calmSinceMs, steps.at(-1)?.atMs ?? 0)
+  recommendMs({ plan, durationMs, steps, faultsEndedMs, aftermath }: TrialRecord): number {
+    const lastMs = Math.max(durationMs, faultsEndedMs, steps.at(-1)?.atMs ?? 0)
     const observedMs = roundUp(MARGIN * lastMs + workMsOf(this.baseline))
     return aftermath ? observedMs : Math.max(observedMs, this.#estimateMs(plan))
   }

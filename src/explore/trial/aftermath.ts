@@ -96,7 +96,7 @@ export async function watchAftermath(
   const stateAtTestEnd = await probe.readState()
   const tracker = new ProgressTracker(probe, clock, stops, summarize(stateAtTestEnd, undisturbed))
   let pollMs = POLL_MS
-  while (!clock.isOver && !probe.stuck.isDetected) {
+  while (!clock.isOver && !probe.knownHangs.isDetected) {
     const status = tracker.status(stuckMs)
     const rule = END_RULES.find(({ applies }) => applies(status))
     if (rule !== undefined) return { end: rule.end, quietMs: status.quietMs, stateAtTestEnd }
@@ -152,9 +152,9 @@ class ProgressTracker {
     const { clock, stops, atTestEnd } = this
     const { steps, unretried } = this.probe.traffic
     const nowMs = clock.nowMs()
-    const quietSinceMs = Math.max(this.#changedMs, clock.calmSinceMs)
+    const quietSinceMs = Math.max(this.#changedMs, clock.faultsEndedMs)
     const crashes = stops.filter(({ atMs, status }) => status && atMs > quietSinceMs)
-    const deadlineMs = Math.max(this.#startMs, clock.calmSinceMs) + MAX_STUCK_PERIODS * stuckMs
+    const deadlineMs = Math.max(this.#startMs, clock.faultsEndedMs) + MAX_STUCK_PERIODS * stuckMs
     return {
       work: this.#current.work,
       hadAllResultsAtTestEnd: atTestEnd.work === 'last-commit' || atTestEnd.work === 'nothing',

@@ -91,8 +91,8 @@ export function mergeObservations(all: readonly Observation[]): Observation {
     warnings: used.flatMap(({ warnings }) => warnings),
     hasGroups: used.some((each) => each.hasGroups),
     hasOwnFaults: used.some((each) => each.hasOwnFaults),
-    hasGivenUp: used.some((each) => each.hasGivenUp),
+    hasUnretriedFailure: used.some((each) => each.hasUnretriedFailure),
     isRebalancing: used.some((each) => each.isRebalancing),
-    isClientStuck: used.some((each) => each.isClientStuck),
+    hasKnownHang: used.some((each) => each.hasKnownHang),
   }
 }

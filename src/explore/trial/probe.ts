@@ -16,14 +16,14 @@ import type { TimedEvent } from './trial-clock.js'
 
 /** The service has its own listener, because its client ids may be the same as the test's. */
 export const SERVICE_LISTENER = 'SERVICE'
-/** Steps beyond this multiple of the undisturbed run's are a loop, not progress. */
+/** Steps beyond this multiple of the baseline run's are a retry loop, not progress. */
 const MAX_REPETITIONS = 3
 
 export type ProbedBrokers = TestBrokers & { readonly parts: TestParts }
 
 export interface ProbeOptions extends Pick<DisturbanceContext, 'clock' | 'service' | 'leadership'> {
   readonly plan: Plan
-  readonly usualTotals?: Traffic['totals'] | undefined
+  readonly baselineTotals?: Traffic['totals'] | undefined
   /** If present, each test on the broker has its own end state, and the disturbed test ends the observation. */
   readonly onTestEnd?: () => void
 }
@@ -32,15 +32,16 @@ export interface ProbeOptions extends Pick<DisturbanceContext, 'clock' | 'servic
 export interface Observation
   extends Pick<
     Traffic,
-    'steps' | 'setupSteps' | 'inputs' | 'totals' | 'habits' | 'duplicates' | 'redelivered'
+    'steps' | 'setupSteps' | 'inputs' | 'totals' | 'behaviours' | 'duplicates' | 'redelivered'
   > {
   readonly brokerCount: number
   /** The observation of each broker, if there are several. */
   readonly brokers?: readonly Observation[]
-  /** The disturbances that took effect, the time of the last one, and the time at which all had ended. */
+  /** The disturbances that took effect, and the time of the last one. */
   readonly fired: Plan
   readonly firedMs: number | undefined
-  readonly calmSinceMs: number
+  /** The time at which the last disturbance ended. */
+  readonly faultsEndedMs: number
   /** The end of the disturbed test, if the broker was notified of it. */
   readonly endMs: number | undefined
   readonly firstRequestMs: number | undefined
@@ -53,15 +54,27 @@ export interface Observation
   readonly hasGroups: boolean
   readonly hasOwnFaults: boolean
   /** Whether a request that was made to fail has not been repeated successfully. */
-  readonly hasGivenUp: boolean
+  readonly hasUnretriedFailure: boolean
   /** The time since which the disturbed clients have had no connection. */
   readonly closedSinceMs: number | undefined
   readonly isRebalancing: boolean
   /** Whether a known defect of the client library occurred. */
-  readonly isClientStuck: boolean
+  readonly hasKnownHang: boolean
   readonly warnings: readonly ClientWarning[]
   /** The failing-test report of the last test. */
   readonly report: string
+}
+
+/** The position of a test's end in the sequence of steps and faults. */
+interface TestEnd {
+  readonly progressMs: number
+  readonly lastFaultId: number
+}
+
+/** The state of an unfinished test, and the time of the last step that it includes. */
+interface InterimState {
+  readonly state: EndState | null
+  readonly progressMs: number
 }
 
 /** Disturbs and observes the clients of a broker or cluster. */
@@ -69,20 +82,19 @@ export class Probe {
   readonly traffic: Traffic
   readonly members: Members
   readonly disturber: Disturber
-  readonly stuck: KnownHangs
+  readonly knownHangs: KnownHangs
   /** The reason why the plan does not apply to the service. */
   skipReason: string | undefined
   progressMs = 0
-  readonly #accepted = new Map<StepApi, number>()
+  readonly #stepCounts = new Map<StepApi, number>()
   readonly #states: (EndState | null)[] = []
   readonly #partitionCounts = new Map<string, number>()
   readonly #warnings: ClientWarning[] = []
   #report = ''
-  /** The state at the end of the previous test. */
-  #previous = { progressMs: 0, faultId: 0 }
-  #final: Observation | undefined
-  /** A state of the current test, and the time of the last step that it includes. */
-  #interim: { readonly state: EndState | null; readonly progressMs: number } | undefined
+  #previousTest: TestEnd = { progressMs: 0, lastFaultId: 0 }
+  /** Set when the disturbed test has ended. */
+  #finalObservation: Observation | undefined
+  #interim: InterimState | undefined
 
   constructor(
     private readonly brokers: ProbedBrokers,
@@ -92,7 +104,7 @@ export class Probe {
     const { instruments } = brokers.parts
     this.traffic = new Traffic(this.#topicName, clock.nowMs)
     this.members = new Members(brokers, new GroupFaults(this.running, instruments.gate))
-    this.stuck = new KnownHangs(clock)
+    this.knownHangs = new KnownHangs(clock)
     const held = new HeldPartitions(this.traffic, clock)
     this.disturber = new Disturber({
       ...options,
@@ -101,12 +113,12 @@ export class Probe {
       traffic: this.traffic,
       members: this.members,
       held,
-      stuck: this.stuck,
+      knownHangs: this.knownHangs,
       skip: (reason) => {
         if (!clock.isOver) this.skipReason = reason
         clock.end()
       },
-      onProgress: (step) => this.#noteProgress(step),
+      onProgress: (step) => this.#recordProgress(step),
     })
     for (const each of plan) if (each.kind === 'hold') held.hold(each, this.running)
     instruments.record()
@@ -136,68 +148,81 @@ export class Probe {
   /** Reads the state of an unfinished test, whose process may exit without closing its broker. @returns whether it has changed */
   async captureInterim(): Promise<boolean> {
     const { progressMs } = this
-    if (progressMs === this.#previous.progressMs || progressMs === this.#interim?.progressMs)
-      return false
+    if (!this.#hasTestProgressed || this.#isInterimCurrent) return false
     // The test may delete a topic or close the broker in the meantime.
     this.#interim = { state: await this.readState().catch(() => null), progressMs }
     return true
   }
 
   observation(): Observation {
-    if (this.#final !== undefined) return this.#final
-    const { fired, events, calmSinceMs } = this.options.clock
-    const { steps, setupSteps, inputs, totals, habits, duplicates, redelivered } = this.traffic
-    const isInTest = this.options.onTestEnd !== undefined && fired.size > 0
-    const isCurrent =
-      this.#interim?.progressMs === this.progressMs && this.progressMs > this.#previous.progressMs
-    const finished = isInTest ? [] : this.#states
+    if (this.#finalObservation !== undefined) return this.#finalObservation
+    const { fired, events, faultsEndedMs } = this.options.clock
+    const { steps, setupSteps, inputs, totals, behaviours, duplicates, redelivered } = this.traffic
     return {
       steps: [...steps],
       setupSteps: [...setupSteps],
       inputs,
       totals: new Map(totals),
-      habits,
+      behaviours,
       duplicates,
       redelivered,
       brokerCount: 1,
       fired: [...fired.keys()],
       firedMs: [...fired.values()].at(-1),
-      calmSinceMs,
+      faultsEndedMs,
       endMs: undefined,
       firstRequestMs: this.disturber.firstRequestMs,
       progressMs: this.progressMs,
       events: [...events],
       partitionCounts: this.#partitionCounts,
-      states: isCurrent ? [...this.#states, this.#interim!.state] : finished,
+      states: this.#endStates(),
       hasGroups: this.members.hasJoined,
       hasOwnFaults: fired.size > 0 && this.#hasOwnFaults,
-      hasGivenUp: this.traffic.unretried.size > 0,
+      hasUnretriedFailure: this.traffic.unretried.size > 0,
       closedSinceMs: this.disturber.closedSinceMs,
       isRebalancing: this.disturber.joining > 0,
-      isClientStuck: this.stuck.isDetected,
+      hasKnownHang: this.knownHangs.isDetected,
       warnings: this.#warnings,
       report: this.#report,
     }
   }
 
+  #endStates(): readonly (EndState | null)[] {
+    if (this.#hasTestProgressed && this.#isInterimCurrent)
+      return [...this.#states, this.#interim!.state]
+    const isDisturbedTestRunning = this.#isAttached && this.options.clock.fired.size > 0
+    return isDisturbedTestRunning ? [] : this.#states
+  }
+
+  /** Whether the tests have started the broker, and report the end of each test. */
+  get #isAttached(): boolean {
+    return this.options.onTestEnd !== undefined
+  }
+
+  get #hasTestProgressed(): boolean {
+    return this.progressMs > this.#previousTest.progressMs
+  }
+
+  get #isInterimCurrent(): boolean {
+    return this.#interim?.progressMs === this.progressMs
+  }
+
   /** Whether the current test of an attached broker injects faults, and so expects exactly those. */
   get #hasOwnFaults(): boolean {
-    return (
-      this.options.onTestEnd !== undefined && this.brokers.faults.lastId > this.#previous.faultId
-    )
+    return this.#isAttached && this.brokers.faults.lastId > this.#previousTest.lastFaultId
   }
 
   async #endTest(): Promise<void> {
     const { clock } = this.options
     if (clock.isOver) return
     const [endMs, isDisturbed] = [clock.nowMs(), clock.fired.size > 0]
-    if (isDisturbed || this.progressMs > this.#previous.progressMs) await this.capture()
+    if (isDisturbed || this.#hasTestProgressed) await this.capture()
     else if (this.#states.length === 0) this.#report = await this.brokers.report()
     if (isDisturbed) {
-      this.#final = { ...this.observation(), states: this.#states, endMs }
+      this.#finalObservation = { ...this.observation(), states: this.#states, endMs }
       clock.end()
     } else this.traffic.forgetRecords()
-    this.#previous = { progressMs: this.progressMs, faultId: this.brokers.faults.lastId }
+    this.#previousTest = { progressMs: this.progressMs, lastFaultId: this.brokers.faults.lastId }
   }
 
   readonly #topicName = (id: string): string | undefined =>
@@ -217,13 +242,13 @@ export class Probe {
   readonly #isTarget = ({ listener }: { readonly listener: string }): boolean =>
     this.options.service ? listener === SERVICE_LISTENER : listener !== INTER_BROKER_LISTENER
 
-  #noteProgress({ api, numbers }: Step): void {
-    const { usualTotals, clock } = this.options
+  #recordProgress({ api, numbers }: Step): void {
+    const { baselineTotals, clock } = this.options
     const [first, last] = numbers.get('')!
-    const count = (this.#accepted.get(api) ?? 0) + last - first + 1
-    this.#accepted.set(api, count)
+    const count = (this.#stepCounts.get(api) ?? 0) + last - first + 1
+    this.#stepCounts.set(api, count)
     const limit =
-      usualTotals === undefined ? Infinity : MAX_REPETITIONS * (usualTotals.get(api) ?? 0)
+      baselineTotals === undefined ? Infinity : MAX_REPETITIONS * (baselineTotals.get(api) ?? 0)
     if (count <= limit) this.progressMs = clock.nowMs()
   }
 }

@@ -18,7 +18,7 @@ export class TrialClock {
   readonly fired = new Map<Disturbance, number>()
   isOver = false
   #active = 0
-  #calmSinceMs = 0
+  #faultsEndedMs = 0
   #startMs = systemClock.monotonicMs()
   readonly #waits = new Map<Timer, () => void>()
 
@@ -30,8 +30,8 @@ export class TrialClock {
   }
 
   /** The time at which the last disturbance ended; the current time while one lasts. */
-  get calmSinceMs(): number {
-    return this.#active > 0 ? this.nowMs() : this.#calmSinceMs
+  get faultsEndedMs(): number {
+    return this.#active > 0 ? this.nowMs() : this.#faultsEndedMs
   }
 
   /** Marks the trial as disturbed until `end` settles. */
@@ -41,7 +41,7 @@ export class TrialClock {
       return await end
     } finally {
       this.#active--
-      this.#calmSinceMs = this.nowMs()
+      this.#faultsEndedMs = this.nowMs()
     }
   }
 

@@ -144,7 +144,7 @@ class Trial {
       clock,
       service: this.#service,
       leadership: this.#leadership,
-      usualTotals: baseline?.totals,
+      baselineTotals: baseline?.totals,
     })
     this.#writers = plan.filter(isExtraRecords).flatMap((extra) => this.#writerOf(extra) ?? [])
     broker.parts.instruments.addInterceptors(this.#writers)
@@ -159,9 +159,9 @@ class Trial {
       this.#probe.skipReason = `the records of ${extra.topic} have another format`
       return undefined
     }
-    const { totals, habits } = baseline
+    const { totals, behaviours } = baseline
     const startsAtEnd =
-      totals.has('ListOffsets') && !habits.has('earliest') && !this.setup.seed?.groups
+      totals.has('ListOffsets') && !behaviours.has('earliest') && !this.setup.seed?.groups
     const isReceiving = (): boolean =>
       !isPoison(extra) ||
       !startsAtEnd ||
@@ -201,7 +201,7 @@ class Trial {
     let test: ProcessTree | undefined
     try {
       test = this.#launch('test', this.setup.test)
-      const hung = clock.until(() => probe.stuck.isDetected, timeoutMs).then(() => undefined)
+      const hung = clock.until(() => probe.knownHangs.isDetected, timeoutMs).then(() => undefined)
       const status = await Promise.race([test.exited, hung])
       const durationMs = clock.nowMs()
       probe.disturber.disarm()

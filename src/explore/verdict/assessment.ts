@@ -58,7 +58,7 @@ export function assess(
   const found = { trial, symptom, comparison, doubt: undefined, latenessMs: 0, wasDone, lastCommit }
   // A hang explains a test that waits in vain, but no harm to the results that exist.
   const isWaiting = trial.status === undefined || comparison?.hasFewerResults !== false
-  if (trial.isClientStuck && symptom !== 'lost' && (isWaiting || symptom === 'undecided'))
+  if (trial.hasKnownHang && symptom !== 'lost' && (isWaiting || symptom === 'undecided'))
     return { ...found, doubt: 'client' }
   // The undisturbed run had the same faults, and no combination of faults justifies a loss.
   if (trial.hasOwnFaults && symptom !== 'lost') return { ...found, doubt: 'faults' }
@@ -114,7 +114,7 @@ function hasMissedStart(
     trial.fired.every((each) => isAtRequest(each) && isSetup(each.api)) &&
     trial.firedMs! < firstFetchMs &&
     baseline.totals.has('ListOffsets') &&
-    (comparison?.hasStartedLate ?? !baseline.habits.has('earliest'))
+    (comparison?.hasStartedLate ?? !baseline.behaviours.has('earliest'))
   )
 }
 
@@ -128,7 +128,7 @@ function mayHaveAcceptedPoison({ trial, comparison }: Assessment, baseline: Tria
 
 /** Returns the symptoms that the end state proves, the most severe first. */
 export function symptomsOf(
-  { aftermath, states, isClientStuck, fired }: TrialRecord,
+  { aftermath, states, hasKnownHang, fired }: TrialRecord,
   comparison: Comparison | undefined,
 ): readonly ExploreSymptom[] {
   if (aftermath?.end === 'crashing') return ['crashed']
@@ -138,7 +138,7 @@ export function symptomsOf(
   const lacksResults = hasAllInput && hasFewerResults
   const hasWork = uncommitted.length + unfetched.length + states.at(-1)!.openTransactions.length > 0
   // Clients that end with the test take their pending retries with them.
-  const isFinal = aftermath?.end !== 'busy' || isClientStuck
+  const isFinal = aftermath?.end !== 'busy' || hasKnownHang
   const hasContinued = lacksResults && hasLastResults
   const isSettled = aftermath !== undefined && aftermath.end !== 'busy'
   const isBlocked = fired.some(isPoison) && !comparison.expectsResults && hasWork
@@ -177,7 +177,7 @@ function doubtOf(
     return 'retries'
   // With all its input in Kafka, a service has no caller to which it could have reported the error.
   const mayHaveReported = !aftermath || !comparison?.hasAllInput || isComplete
-  return trial.hasGivenUp &&
+  return trial.hasUnretriedFailure &&
     mayHaveReported &&
     !trial.stops.some(({ status }) => status === undefined)
     ? 'retries'
@@ -208,15 +208,15 @@ function latenessOf(
   { trial, comparison, symptom, wasDone }: Assessment,
   baseline: TrialRecord,
 ): number {
-  const { firedMs = 0, calmSinceMs, progressMs, endMs = trial.durationMs, steps } = trial
+  const { firedMs = 0, faultsEndedMs, progressMs, endMs = trial.durationMs, steps } = trial
   if (!trial.fired.some((each) => isAtRequest(each) || each.kind === 'hold')) return 0
   if (trial.aftermath === undefined) {
     // Clients that end with the test cannot be observed catching up. Their backoff may double an outage.
     const isDone = comparison !== undefined && isCommitted(comparison)
-    const mayCatchUp = !isDone && endMs - firedMs <= 2 * (calmSinceMs - firedMs) + BACKOFF_MS
+    const mayCatchUp = !isDone && endMs - firedMs <= 2 * (faultsEndedMs - firedMs) + BACKOFF_MS
     return (mayCatchUp ? endMs : Math.max(progressMs, firedMs)) - firedMs
   }
-  const lastMs = Math.max(progressMs, calmSinceMs)
+  const lastMs = Math.max(progressMs, faultsEndedMs)
   // Work outside Kafka continues after the last request.
   const unseenMs =
     symptom === 'undecided' && !wasDone ? baseline.durationMs - baseline.progressMs : 0

@@ -1,6 +1,6 @@
 // Selects the likely cause of a failed trial.
 import type { ClientWarning } from '../../observe/diagnosis/checks/warnings/client-warning.js'
-import type { Habit } from '../evidence/traffic.js'
+import type { ClientBehaviour } from '../evidence/traffic.js'
 import type { ExploreSymptom } from '../exploration.js'
 import { type Disturbance, isPoison, stopsService } from '../planning/plan.js'
 import type { Assessment } from './assessment.js'
@@ -76,8 +76,8 @@ function follows(...kinds: readonly Disturbance['kind'][]): Condition {
   return ({ trial }) => kinds.includes(trial.fired.at(-1)!.kind)
 }
 
-function hasHabit(habit: Habit): Condition {
-  return ({ trial }) => trial.habits.has(habit)
+function hasHabit(behaviour: ClientBehaviour): Condition {
+  return ({ trial }) => trial.behaviours.has(behaviour)
 }
 
 function hasWarning(kind: ClientWarning['kind']): Condition {
@@ -88,7 +88,7 @@ const wasPoisoned: Condition = ({ trial }) => trial.fired.some(isPoison)
 const wasStopped: Condition = ({ trial }) => trial.fired.some(stopsService)
 const wasRedelivered: Condition = ({ trial }) => trial.redelivered.size > 0
 const endedWithTest: Condition = ({ trial }) => trial.aftermath === undefined
-const hasGivenUp: Condition = ({ trial }) => trial.hasGivenUp
+const hasUnretriedFailure: Condition = ({ trial }) => trial.hasUnretriedFailure
 const hasFailedWrite: Condition = ({ trial }) =>
   trial.steps.some(({ api, problem }) => api === 'Produce' && problem)
 const hasOpenTransaction: Condition = ({ trial }) =>
@@ -122,8 +122,8 @@ const RULES: readonly (readonly [cause: keyof typeof CAUSES, ...conditions: Cond
   ['unacknowledged', shows('lost'), hasHabit('no-acks'), hasFailedWrite],
   ['committed', shows('lost'), wasStopped, hasCommits],
   ['lost', shows('lost'), wasStopped],
-  ['early', shows('lost'), hasGivenUp, endedWithTest, not(hasLastResults)],
-  ['dropped', shows('lost'), hasGivenUp, hasFailedWrite],
+  ['early', shows('lost'), hasUnretriedFailure, endedWithTest, not(hasLastResults)],
+  ['dropped', shows('lost'), hasUnretriedFailure, hasFailedWrite],
   ['lost', shows('lost')],
 
   ['retried', shows('duplicated'), not(wasRedelivered), hasWarning('retry-without-idempotence')],

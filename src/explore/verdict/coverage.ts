@@ -33,7 +33,7 @@ const suspicious = (applies: Rule['applies'], evidence: string): Rule => ({
 const RULES: readonly Rule[] = [
   suspicious(hasPassedInput, 'The service committed or skipped input that has no result'),
   suspicious(hasCrashed, 'The service exited with an error'),
-  { kind: 'client', applies: ({ reason, trial }) => reason === 'client' && trial.isClientStuck },
+  { kind: 'client', applies: ({ reason, trial }) => reason === 'client' && trial.hasKnownHang },
   { kind: 'suspicious', applies: mayBeLost },
   { kind: 'suspicious', applies: isUnrelatedToTime },
   suspicious(hasNotRecovered, 'The service did not finish its work after the test'),
@@ -75,8 +75,8 @@ function hasCrashed({ trial }: Dismissal): boolean {
 function isUnrelatedToTime({ reason, trial }: Dismissal): boolean {
   if (reason !== 'retries') return reason !== 'slow' && reason !== 'down'
   // Clients that end with the test may still have been waiting to retry.
-  const { aftermath, calmSinceMs, endMs = trial.durationMs, closedSinceMs = Infinity } = trial
-  const wasRetrying = endMs < calmSinceMs + BACKOFF_MS && endMs < closedSinceMs + TEARDOWN_MS
+  const { aftermath, faultsEndedMs, endMs = trial.durationMs, closedSinceMs = Infinity } = trial
+  const wasRetrying = endMs < faultsEndedMs + BACKOFF_MS && endMs < closedSinceMs + TEARDOWN_MS
   return aftermath !== undefined || !wasRetrying
 }
 
@@ -87,7 +87,8 @@ function hasNotRecovered({ trial: { aftermath } }: Dismissal): boolean {
 function lacksResults({ trial, comparison }: Dismissal): boolean {
   if (comparison === undefined || !comparison.hasShortTopic) return false
   // Without input in Kafka, nothing shows that the missing results are merely pending.
-  if (comparison.offsets.length === 0) return trial.aftermath !== undefined || trial.hasGivenUp
+  if (comparison.offsets.length === 0)
+    return trial.aftermath !== undefined || trial.hasUnretriedFailure
   return trial.aftermath !== undefined && comparison.hasAllInput
 }
 
@@ -102,7 +103,7 @@ function hadTimeToFinish({ trial, baseline }: Dismissal): boolean {
   if (trial.aftermath === undefined || baseline === undefined) return false
   const workedMs = trial.steps.findLast(({ api }) => api !== 'OffsetCommit')?.atMs ?? 0
   const neededMs = workMsOf(baseline) * (1 + JITTER) + TEARDOWN_MS
-  return Math.max(workedMs, trial.calmSinceMs) + neededMs < trial.durationMs
+  return Math.max(workedMs, trial.faultsEndedMs) + neededMs < trial.durationMs
 }
 
 type Advice = Pick<ExploreGap, 'reason' | 'timeoutMs' | 'remedy'>

@@ -55,7 +55,7 @@ function causeWithoutDisturbance({
   states,
   hasRefusedClient,
   brokerWarnings,
-  habits,
+  behaviours,
   crashOutput,
 }: TrialRecord): string {
   if (hasRefusedClient && brokerWarnings.length > 0) {
@@ -74,7 +74,7 @@ function causeWithoutDisturbance({
         received === undefined &&
         committed === position &&
         position > (records.at(-1)?.offset ?? Infinity) &&
-        !habits.has('earliest'),
+        !behaviours.has('earliest'),
     )
   if (passed !== undefined && !states.at(-1)!.inputs.includes(passed.topic)) {
     return `The consumer started at offset ${passed.position} of ${passed.topic}-${passed.partition}, after the existing records, as it does with auto.offset.reset=latest. Give its group offsets in the seed: groups: { GROUP: { offsets: { ${passed.topic}: 0 } } }.`

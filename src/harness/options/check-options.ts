@@ -40,7 +40,7 @@ export function optionWarnings(options: StartOptions): readonly string[] {
   )
   return [
     ...names.map((name) => schemaError(plain, name)),
-    // The control port satisfies a request for any free port, or for itself.
+    // The console can share the control port if `consolePort` is 0 or equal to it.
     consolePort === 0 || consolePort === controlPort
       ? undefined
       : findConflict({ controlPort, consolePort })?.message,

@@ -13,7 +13,12 @@ import type { OpenedContent } from '../read/file-content.js'
 import { fromPrinted, printedWarning } from '../read/printed-records.js'
 import { requireRowValues, UPLOAD_LIMITS } from '../read/read-limits.js'
 import { MaybeEventsError, type SourceRecord, type TopicOf } from '../read/record-source.js'
-import { AS_LINES, type Doubt, ReadingError, type RowOptions } from '../read/row-options.js'
+import {
+  AS_LINES,
+  ReadingError,
+  type ReportAmbiguity,
+  type RowOptions,
+} from '../read/row-options.js'
 import { TimestampColumn } from '../read/timestamp-column.js'
 import { checkExportedSchemas } from '../schemas/exported-schemas.js'
 import { EXACT_JSON, plainRecord } from '../values/exact-records.js'
@@ -107,10 +112,14 @@ const placeOf = ({ line, column, path }: JsonItem): string =>
   path ?? (column > 1 ? `line ${line}, column ${column}` : `line ${line}`)
 
 /** Returns a parser for the rows of one file. @param layout the options after detection */
-export const jsonRowParser = (topicOf: TopicOf, layout: RowOptions, doubt: Doubt): ItemParser =>
+export const jsonRowParser = (
+  topicOf: TopicOf,
+  layout: RowOptions,
+  reportAmbiguity: ReportAmbiguity,
+): ItemParser =>
   layout.rows === 'events'
     ? eventParser(topicOf(undefined), layout)
-    : recordParser(topicOf, layout, doubt)
+    : recordParser(topicOf, layout, reportAmbiguity)
 
 function eventParser(topic: string, layout: RowOptions): ItemParser {
   const events = new EventConverter(layout)
@@ -123,7 +132,11 @@ function eventParser(topic: string, layout: RowOptions): ItemParser {
   }
 }
 
-function recordParser(topicOf: TopicOf, { timestampUnit }: RowOptions, doubt: Doubt): ItemParser {
+function recordParser(
+  topicOf: TopicOf,
+  { timestampUnit }: RowOptions,
+  reportAmbiguity: ReportAmbiguity,
+): ItemParser {
   const timestamps = new TimestampColumn(timestampUnit)
   let isExport = false
   const withMilliseconds = (place: string, json: Json): Json => {
@@ -138,8 +151,8 @@ function recordParser(topicOf: TopicOf, { timestampUnit }: RowOptions, doubt: Do
     isExport ||= json.has('partitionCount') || json.has('offset')
     const time = json.get('timestamp')
     if (isExport || !(time instanceof JsonNumber)) return
-    const isTypical = json.has('key') || json.has('partition')
-    timestamps.checkRecord(`${place}: the record`, time.text, isTypical, doubt)
+    const hasRecordColumns = json.has('key') || json.has('partition')
+    timestamps.checkRecord(`${place}: the record`, time.text, hasRecordColumns, reportAmbiguity)
   }
   return (item) => {
     const [place, json] = [placeOf(item), parseItem(item, isExport)]

@@ -1,4 +1,4 @@
-import { AS_LINES, type Doubt, type Reading } from '../read/row-options.js'
+import { AS_LINES, type Reading, type ReportAmbiguity } from '../read/row-options.js'
 import { readLine, splitLine } from '../read/text-lines.js'
 import { isJson, isJsonStructure, most } from './sample.js'
 
@@ -28,12 +28,16 @@ export function separatorBeforeJson(
 }
 
 /** Reports keys that have several words, as the start of a log line does. */
-export function doubtKeys(lines: readonly string[], separator: string, doubt: Doubt): void {
+export function checkKeySeparator(
+  lines: readonly string[],
+  separator: string,
+  reportAmbiguity: ReportAmbiguity,
+): void {
   const keys = lines.map((line) => splitLine(line, separator)![0])
   const isPhrase = (key: string): boolean => /\S\s+\S/.test(key) && !isJson(key)
   if (!most(keys, isPhrase)) return
   const example = JSON.stringify(keys.find(isPhrase)!.slice(0, 60))
-  doubt(
+  reportAmbiguity(
     `the text before ${JSON.stringify(separator)} is used as the key, but has several words: ${example}`,
     AS_LINES,
   )

@@ -5,16 +5,16 @@ import { arrayFields, JsonSplitter } from '../json/json-splitter.js'
 import type { OpenedContent } from '../read/file-content.js'
 import {
   AS_LINES,
-  type Doubt,
   type Reading,
   ReadingError,
+  type ReportAmbiguity,
   type RowOptions,
   startLineOf,
   TABLE_OPTIONS,
   withTabs,
 } from '../read/row-options.js'
 import {
-  doubtKeys,
+  checkKeySeparator,
   keyedReadings,
   missingSeparator,
   separatorBeforeJson,
@@ -46,13 +46,13 @@ export async function detectLayout(
   content: OpenedContent,
   name: string,
   given: RowOptions,
-  doubt: Doubt,
+  reportAmbiguity: ReportAmbiguity,
 ): Promise<Layout> {
   const hasField = (given.keyField ?? given.timestampField) !== undefined
   const options: RowOptions = hasField ? { ...given, rows: 'events' } : given
   const layout = content.isAvro
     ? avroLayout(options)
-    : await textLayout(content, name, options, doubt)
+    : await textLayout(content, name, options, reportAmbiguity)
   if (given.rows === 'records' && layout.rows === 'events') {
     throw new TypeError(`${SYNTAX_NAMES[layout.syntax]} can be loaded only as events`)
   }
@@ -97,18 +97,18 @@ async function textLayout(
   content: OpenedContent,
   name: string,
   given: RowOptions,
-  doubt: Doubt,
+  reportAmbiguity: ReportAmbiguity,
 ): Promise<Layout> {
   const sample = await sampleOf(content, startLineOf(given))
   const extension = /\.(\w+?)(?:\.gz)?$/.exec(name.toLowerCase())?.[1] ?? ''
   const options = given.format ? given : { ...given, ...formatOf(sample, extension, given) }
   const { format, keySeparator } = options
   if (format === 'csv' || format === 'tsv') {
-    return { ...tableLayout(sample, options, doubt), syntax: 'table' }
+    return { ...tableLayout(sample, options, reportAmbiguity), syntax: 'table' }
   }
   if (format === 'lines') {
     if (keySeparator && given.keySeparator === undefined)
-      doubtKeys(sample.lines, keySeparator, doubt)
+      checkKeySeparator(sample.lines, keySeparator, reportAmbiguity)
     return {
       ...options,
       syntax: 'lines',
@@ -119,7 +119,8 @@ async function textLayout(
   const syntax =
     format === 'documents' || options.arrayField !== undefined ? 'documents' : jsonSyntaxOf(sample)
   const rows =
-    options.rows ?? (await kindOfJsonRows(jsonItems(content, syntax, options.arrayField), doubt))
+    options.rows ??
+    (await kindOfJsonRows(jsonItems(content, syntax, options.arrayField), reportAmbiguity))
   return { ...options, syntax, rows }
 }
 

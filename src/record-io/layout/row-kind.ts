@@ -3,7 +3,7 @@ import { isObject } from '../../util/json.js'
 import { parseItem } from '../json/json-lines.js'
 import type { JsonItem } from '../json/json-splitter.js'
 import { areEventFields } from '../read/events.js'
-import { AS_EVENTS, type Doubt } from '../read/row-options.js'
+import { AS_EVENTS, type ReportAmbiguity } from '../read/row-options.js'
 import { SAMPLE_ROWS } from './sample.js'
 
 /** Fields that give a record no content. */
@@ -15,7 +15,7 @@ const PRINTED_FIELD =
 /** The first row decides, unless it has no content as a record. @throws TypeError */
 export async function kindOfJsonRows(
   chunks: AsyncIterable<readonly JsonItem[]>,
-  doubt: Doubt,
+  reportAmbiguity: ReportAmbiguity,
 ): Promise<'events' | 'records'> {
   const fields: string[] = []
   let count = 0
@@ -30,7 +30,7 @@ export async function kindOfJsonRows(
     count += items.length
     if (count > SAMPLE_ROWS) break
   }
-  return kindOfRecords(fields, doubt)
+  return kindOfRecords(fields, reportAmbiguity)
 }
 
 function kindOfObject(names: readonly string[]): 'events' | 'records' {
@@ -40,9 +40,12 @@ function kindOfObject(names: readonly string[]): 'events' | 'records' {
 }
 
 /** Confirms that rows with these fields are records, which is doubtful if all would be empty. */
-export function kindOfRecords(fields: readonly string[], doubt: Doubt): 'records' {
+export function kindOfRecords(
+  fields: readonly string[],
+  reportAmbiguity: ReportAmbiguity,
+): 'records' {
   if (fields.length === 0 || !fields.every((name) => EMPTY_FIELD.test(name))) return 'records'
-  doubt('the rows have neither a key nor a value field', AS_EVENTS, [
+  reportAmbiguity('the rows have neither a key nor a value field', AS_EVENTS, [
     AS_EVENTS,
     { action: 'load records with null keys and values', options: { rows: 'records' } },
   ])

@@ -10,9 +10,9 @@ import {
 import { areEventFields } from '../read/events.js'
 import {
   AS_LINES,
-  type Doubt,
   type Reading,
   ReadingError,
+  type ReportAmbiguity,
   type RowOptions,
   startLineOf,
   withTabs,
@@ -54,29 +54,36 @@ export interface TableLayout extends RowOptions {
 }
 
 /** Completes the options of a table. @throws ReadingError */
-export function tableLayout(sample: Sample, given: RowOptions, doubt: Doubt): TableLayout {
+export function tableLayout(
+  sample: Sample,
+  given: RowOptions,
+  reportAmbiguity: ReportAmbiguity,
+): TableLayout {
   const startLine = lateHeaderLine(sample, given)
   if (startLine !== undefined) {
-    doubt(`the header row appears to be on line ${startLine}`, {
+    reportAmbiguity(`the header row appears to be on line ${startLine}`, {
       action: 'skip the lines before it',
       options: { startLine },
     })
   }
-  const delimiter = given.delimiter ? withTabs(given.delimiter) : delimiterOf(sample, given, doubt)
+  const delimiter = given.delimiter
+    ? withTabs(given.delimiter)
+    : delimiterOf(sample, given, reportAmbiguity)
   const columns =
     typeof given.columns === 'string'
       ? given.columns.split(',').map((name) => name.trim())
       : given.columns
   const options = { ...given, delimiter, columns }
   const [first = []] = cellsOf(sample, options)
-  const firstRow = given.firstRow ?? (columns ? 'data' : requireHeader(sample, options, doubt))
+  const firstRow =
+    given.firstRow ?? (columns ? 'data' : requireHeader(sample, options, reportAmbiguity))
   const names = columns ?? (firstRow === 'header' ? first : defaultNames(first))
   const isEvent = columns ? !areRecordColumns(names) : areEventFields(names)
   return {
     ...options,
     firstRow,
     hasPadding: columns || firstRow === 'data' ? hasPadding(sample, delimiter) : undefined,
-    rows: given.rows ?? (isEvent ? 'events' : kindOfRecords(names, doubt)),
+    rows: given.rows ?? (isEvent ? 'events' : kindOfRecords(names, reportAmbiguity)),
   }
 }
 
@@ -154,7 +161,11 @@ function hasKnownNames(row: readonly string[], { keyField, timestampField }: Row
   return isColumn(keyField) || isColumn(timestampField) || areRecordColumns(row)
 }
 
-function requireHeader(sample: Sample, options: RowOptions, doubt: Doubt): 'header' {
+function requireHeader(
+  sample: Sample,
+  options: RowOptions,
+  reportAmbiguity: ReportAmbiguity,
+): 'header' {
   const [first = [], ...rest] = cellsOf(sample, options)
   if (hasKnownNames(first, options)) return 'header'
   const keyed = first.length <= 2 ? keyedReadings(sample.lines) : []
@@ -163,7 +174,7 @@ function requireHeader(sample: Sample, options: RowOptions, doubt: Doubt): 'head
   const verdict = isKeyed ? 'data' : judgeFirstRow(first, rest)
   const shown = `the first row (${first.join(options.delimiter).slice(0, 60)})`
   if (verdict === 'unclear')
-    doubt(`${shown} is used as column names, but may be data`, asData(first))
+    reportAmbiguity(`${shown} is used as column names, but may be data`, asData(first))
   if (verdict !== 'data') return 'header'
   const readings = first.length === 1 ? [...keyed, AS_LINES] : [asData(first), ...keyed, AS_LINES]
   // A trailing delimiter adds a column without any content.
@@ -171,14 +182,18 @@ function requireHeader(sample: Sample, options: RowOptions, doubt: Doubt): 'head
   const canBeHeader = new Set(names).size === names.length && !names.includes('', 1)
   if (!canBeHeader)
     throw new ReadingError(`${shown} looks like data, not like column names`, readings)
-  doubt(`${shown} is expected to name the columns, but looks like data`, readings[0]!, [
+  reportAmbiguity(`${shown} is expected to name the columns, but looks like data`, readings[0]!, [
     ...readings,
     AS_HEADER,
   ])
   return 'header'
 }
 
-function delimiterOf(sample: Sample, options: RowOptions, doubt: Doubt): string {
+function delimiterOf(
+  sample: Sample,
+  options: RowOptions,
+  reportAmbiguity: ReportAmbiguity,
+): string {
   const [first = ''] = sample.lines
   const stated = DELIMITER_LINE.exec(first)?.[2]
   if (stated !== undefined) return stated
@@ -197,8 +212,8 @@ function delimiterOf(sample: Sample, options: RowOptions, doubt: Doubt): string 
   const lead = header.split(other).length - header.split(/,(?! )/).length
   // A vertical bar often separates the items of a list within a cell.
   const isAmbiguous = lead > 0 || (lead === 0 && other !== '|')
-  if (isAmbiguous) doubt(problem, splitAt(other), [splitAt(other), splitAt(usual)])
-  else doubt(`${problem}, and the comma is used`, splitAt(other))
+  if (isAmbiguous) reportAmbiguity(problem, splitAt(other), [splitAt(other), splitAt(usual)])
+  else reportAmbiguity(`${problem}, and the comma is used`, splitAt(other))
   return usual
 }
 

@@ -16,7 +16,13 @@ import { EventConverter } from './events.js'
 import type { OpenedContent } from './file-content.js'
 import { MIB, requireFileSize } from './read-limits.js'
 import { MaybeEventsError, type SourceRecord, type TopicOf } from './record-source.js'
-import { AS_LINES, type Doubt, ReadingError, type RowOptions, startLineOf } from './row-options.js'
+import {
+  AS_LINES,
+  ReadingError,
+  type ReportAmbiguity,
+  type RowOptions,
+  startLineOf,
+} from './row-options.js'
 import { TimestampColumn } from './timestamp-column.js'
 
 /** Matches the characters that JSON escapes. */
@@ -37,7 +43,7 @@ export async function* parseRows(
   content: OpenedContent,
   topicOf: TopicOf,
   layout: TableLayout,
-  doubt: Doubt,
+  reportAmbiguity: ReportAmbiguity,
 ): AsyncGenerator<SourceRecord[]> {
   let parse: RowParser | undefined
   // Each record can repeat the column names, which multiplies the size of a table.
@@ -49,7 +55,7 @@ export async function* parseRows(
     if (parse === undefined) {
       const header = headerOf(rows[0]!, layout)
       namesLength = header.cells.join().length + 1
-      parse = rowParser(header, topicOf, layout, doubt)
+      parse = rowParser(header, topicOf, layout, reportAmbiguity)
       if (layout.firstRow === 'header') rows.shift()
     }
     rowCount += rows.length
@@ -75,11 +81,16 @@ function headerOf(first: Row, { columns, firstRow }: RowOptions): Row {
   )
 }
 
-function rowParser(header: Row, topicOf: TopicOf, layout: TableLayout, doubt: Doubt): RowParser {
+function rowParser(
+  header: Row,
+  topicOf: TopicOf,
+  layout: TableLayout,
+  reportAmbiguity: ReportAmbiguity,
+): RowParser {
   const parse =
     layout.rows === 'events'
       ? eventParser(header, topicOf(undefined), layout)
-      : recordParser(header, topicOf, layout, doubt)
+      : recordParser(header, topicOf, layout, reportAmbiguity)
   const width = header.cells.length
   const mayMergeRows = layout.delimiter === '\t' && layout.quoting === undefined
   const first = layout.firstRow === 'header' ? 'header' : 'first'
@@ -92,7 +103,7 @@ function rowParser(header: Row, topicOf: TopicOf, layout: TableLayout, doubt: Do
       const problem = `line ${line}: a quoted cell spans lines that each look like a row`
       const literal = { action: 'read quotes as text', options: { quoting: 'none' } } as const
       if (cells.length !== width) throw new ReadingError(problem, [literal])
-      doubt(problem, literal)
+      reportAmbiguity(problem, literal)
     }
     if (cells.length === width) return parse(row)
     throw new ReadingError(
@@ -102,10 +113,15 @@ function rowParser(header: Row, topicOf: TopicOf, layout: TableLayout, doubt: Do
   }
 }
 
-function recordParser(header: Row, topicOf: TopicOf, layout: RowOptions, doubt: Doubt): RowParser {
+function recordParser(
+  header: Row,
+  topicOf: TopicOf,
+  layout: RowOptions,
+  reportAmbiguity: ReportAmbiguity,
+): RowParser {
   const columns = columnsOf(header.cells)
   const timestamps = new TimestampColumn(layout.timestampUnit)
-  const isTypical = columns.key >= 0 || columns.partition >= 0
+  const hasRecordColumns = columns.key >= 0 || columns.partition >= 0
   const withMilliseconds = (at: string, cells: readonly string[]): readonly string[] => {
     const ms = timestamps.ofRecord(at, cells[columns.timestamp] ?? '')
     return ms === undefined ? cells : cells.with(columns.timestamp, String(ms))
@@ -116,7 +132,7 @@ function recordParser(header: Row, topicOf: TopicOf, layout: RowOptions, doubt: 
     if (layout.timestampUnit)
       return { at, topic, record: recordOf(at, columns, withMilliseconds(at, cells)) }
     if (columns.timestamp >= 0)
-      timestamps.checkRecord(at, cells[columns.timestamp]!, isTypical, doubt)
+      timestamps.checkRecord(at, cells[columns.timestamp]!, hasRecordColumns, reportAmbiguity)
     return { at, topic, record: recordOf(at, columns, cells) }
   }
 }
@@ -124,14 +140,14 @@ function recordParser(header: Row, topicOf: TopicOf, layout: RowOptions, doubt: 
 function eventParser(header: Row, topic: string, options: TableLayout): RowParser {
   const names = header.cells
   const advice = `line ${header.line} must be a header row that names the columns`
-  const refusal = (problem: string): TypeError =>
+  const headerError = (problem: string): TypeError =>
     options.columns
       ? new TypeError(problem)
       : new ReadingError(`${problem}: ${advice}`, [
           { action: 'load that line as data', options: { firstRow: 'data' } },
         ])
   const duplicate = names.find((name, i) => name !== '' && names.indexOf(name) < i)
-  if (duplicate) throw refusal(`duplicate column ${duplicate}`)
+  if (duplicate) throw headerError(`duplicate column ${duplicate}`)
   // Spaces are data (RFC 4180), unless the header row shows that they are layout.
   const isPadded = header.untrimmed.some((name, i) => name !== names[i])
   const warnings = options.hasPadding ? [PADDING_WARNING] : undefined
@@ -151,8 +167,9 @@ function eventParser(header: Row, topic: string, options: TableLayout): RowParse
   return ({ line, cells: trimmed, untrimmed }) => {
     const texts = isPadded ? trimmed : untrimmed
     const at = `line ${line}: the event`
-    const stray = unnamed.find((i) => texts[i] !== '')
-    if (stray !== undefined) throw refusal(`${at} has data in unnamed column ${stray + 1}`)
+    const unnamedWithData = unnamed.find((i) => texts[i] !== '')
+    if (unnamedWithData !== undefined)
+      throw headerError(`${at} has data in unnamed column ${unnamedWithData + 1}`)
     const format = texts[0] === '' ? plain : labelled
     const cells = () => format.cells(texts)
     const record = events.record(
@@ -238,9 +255,9 @@ function columnsOf(names: readonly string[]): Columns {
 /** Treats an empty cell as absent, except that an empty value is an empty string. */
 function recordOf(at: string, columns: Columns, row: readonly string[]): PreparedRecord {
   const cell = (index: number): string | undefined => (index >= 0 && row[index]) || undefined
-  const stray = columns.unnamed.find(cell)
-  if (stray !== undefined) {
-    throw new TypeError(`${at} has an unknown field in unnamed column ${stray + 1}`)
+  const unnamedWithData = columns.unnamed.find(cell)
+  if (unnamedWithData !== undefined) {
+    throw new TypeError(`${at} has an unknown field in unnamed column ${unnamedWithData + 1}`)
   }
   const [partitionText, time] = [cell(columns.partition), cell(columns.timestamp)]
   const partition = partitionText === undefined ? undefined : Number(partitionText)

@@ -15,9 +15,9 @@ import {
 } from './record-source.js'
 import {
   AS_EVENTS,
-  type Doubt,
   type Reading,
   ReadingError,
+  type ReportAmbiguity,
   type RowOptions,
 } from './row-options.js'
 import { lineParser } from './text-lines.js'
@@ -56,7 +56,7 @@ export function recordFile(
   const warnings = new Map<string, string>()
   /** A title that is read as the header row causes errors whose own advice would not help. */
   let lateHeader: ReadingError | undefined
-  const doubt: Doubt = (problem, alternative, choices) => {
+  const reportAmbiguity: ReportAmbiguity = (problem, alternative, choices) => {
     if (alternative.options.startLine) lateHeader = new ReadingError(problem, [alternative])
     if (choices && !options.acceptsAmbiguity) throw new ReadingError(problem, choices)
     if (warnings.has(alternative.action)) return
@@ -64,7 +64,7 @@ export function recordFile(
   }
   const open = async (): Promise<[OpenedContent, Layout]> => {
     const opened = await openContent(content, options.limits)
-    const layout = await detectLayout(opened, name, options, doubt)
+    const layout = await detectLayout(opened, name, options, reportAmbiguity)
     options.onLayout?.(describeLayout(layout, opened.isGzip), layout)
     return [opened, layout]
   }
@@ -73,11 +73,11 @@ export function recordFile(
     try {
       opening ??= open()
       const [opened, layout] = await opening
-      const targetOf = options.rows ? topicOf : checkingTopics(topicOf, doubt)
+      const targetOf = options.rows ? topicOf : checkingTopics(topicOf, reportAmbiguity)
       const chunks =
         layout.syntax === 'avro'
           ? avroEvents(opened, topicOf(undefined), options)
-          : textRecords(opened, layout, targetOf, doubt)
+          : textRecords(opened, layout, targetOf, reportAmbiguity)
       for await (const chunk of chunks) yield withWarnings(chunk, warnings.values())
     } catch (error) {
       if (error instanceof SizeLimitError)
@@ -126,7 +126,7 @@ function withWarnings(chunk: SourceRecord[], warnings: Iterable<string>): Source
 }
 
 /** Reports a `topic` field that is discarded although it distinguishes the rows. */
-function checkingTopics(topicOf: TopicOf, doubt: Doubt): TopicOf {
+function checkingTopics(topicOf: TopicOf, reportAmbiguity: ReportAmbiguity): TopicOf {
   let first: string | undefined
   return (named) => {
     const topic = topicOf(named)
@@ -135,11 +135,11 @@ function checkingTopics(topicOf: TopicOf, doubt: Doubt): TopicOf {
       const discard: Reading = { action: 'discard the field', options: { rows: 'records' } }
       const problem = `the field topic has the value ${JSON.stringify(named.slice(0, 60))}, which is not a valid topic name`
       if (topic === named) throw new ReadingError(problem, [AS_EVENTS, discard])
-      doubt(problem, AS_EVENTS, [AS_EVENTS, discard])
+      reportAmbiguity(problem, AS_EVENTS, [AS_EVENTS, discard])
     }
     first ??= named
     if (named !== first && topic === topicOf(first)) {
-      doubt(
+      reportAmbiguity(
         `the rows name several topics, such as ${first} and ${named}, but all go to ${topic} without that field`,
         AS_EVENTS,
       )
@@ -152,14 +152,14 @@ async function* textRecords(
   content: OpenedContent,
   layout: Layout,
   topicOf: TopicOf,
-  doubt: Doubt,
+  reportAmbiguity: ReportAmbiguity,
 ): AsyncGenerator<SourceRecord[]> {
   const { syntax } = layout
-  if (syntax === 'table') return yield* parseRows(content, topicOf, layout, doubt)
+  if (syntax === 'table') return yield* parseRows(content, topicOf, layout, reportAmbiguity)
   const parse =
     syntax === 'lines'
-      ? lineParser(topicOf(undefined), layout, doubt)
-      : jsonRowParser(topicOf, layout, doubt)
+      ? lineParser(topicOf(undefined), layout, reportAmbiguity)
+      : jsonRowParser(topicOf, layout, reportAmbiguity)
   for await (const items of jsonItems(content, syntax, layout.arrayField)) {
     // flatMap is several times slower.
     const records: SourceRecord[] = []

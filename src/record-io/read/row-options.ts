@@ -163,4 +163,8 @@ export class ReadingError extends TypeError {
  * @param choices all readings, if the file is so ambiguous that an import must stop
  * @throws ReadingError with the choices, except for a seed
  */
-export type Doubt = (problem: string, alternative: Reading, choices?: readonly Reading[]) => void
+export type ReportAmbiguity = (
+  problem: string,
+  alternative: Reading,
+  choices?: readonly Reading[],
+) => void

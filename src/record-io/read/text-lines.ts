@@ -5,7 +5,13 @@ import type { JsonItem } from '../json/json-splitter.js'
 import type { PreparedRecord } from '../write/produce-records.js'
 import { EventConverter } from './events.js'
 import type { SourceRecord } from './record-source.js'
-import { AS_LINES, asNull, type Doubt, ReadingError, type RowOptions } from './row-options.js'
+import {
+  AS_LINES,
+  asNull,
+  ReadingError,
+  type ReportAmbiguity,
+  type RowOptions,
+} from './row-options.js'
 
 /** A key that is a JSON string or an object of up to two levels, in which a separator is text. */
 const JSON_KEY = /^(?:"(?:[^"\\]|\\.)*"|\{(?:[^{}]|\{[^{}]*\})*\})/
@@ -74,7 +80,7 @@ export class NullDetector {
 export function lineParser(
   topic: string,
   options: RowOptions,
-  doubt: Doubt,
+  reportAmbiguity: ReportAmbiguity,
 ): (item: JsonItem) => SourceRecord[] {
   const events = new EventConverter(options)
   const nulls = new NullDetector(options.nullMarker)
@@ -87,7 +93,7 @@ export function lineParser(
       )
     }
     const found = nulls.add(line, parts)
-    if (found !== undefined) doubt(found.problem, asNull(found.nullMarker))
+    if (found !== undefined) reportAmbiguity(found.problem, asNull(found.nullMarker))
     const { key, value } = parts
     const at = `line ${line}: the event`
     const eventOf = (event: string): PreparedRecord => {

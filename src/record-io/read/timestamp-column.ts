@@ -5,9 +5,9 @@ import { textOf } from '../values/operand.js'
 import { compactDateMs, timestampMs } from '../values/timestamp.js'
 import {
   AS_EVENTS,
-  type Doubt,
   type Reading,
   ReadingError,
+  type ReportAmbiguity,
   type RowOptions,
 } from './row-options.js'
 
@@ -69,21 +69,26 @@ export class TimestampColumn {
   /**
    * Checks that a record's `timestamp` looks like milliseconds. Tests use small values on purpose.
    *
-   * @param isTypical whether the row has a key or partition, so that a doubt does not stop the import
+   * @param hasRecordColumns whether the row has a key or partition, so that an ambiguity does not stop the import
    * @throws TypeError
    */
-  checkRecord(at: string, text: string, isTypical: boolean, doubt: Doubt): void {
+  checkRecord(
+    at: string,
+    text: string,
+    hasRecordColumns: boolean,
+    reportAmbiguity: ReportAmbiguity,
+  ): void {
     const isFirst = this.#isFirst
     const likely = this.#likelyUnit(text)
     if (likely === 'ms' || (likely === 's' && !/^\d{10}\b/.test(text))) return
     const problem = unclearUnit(`${at}.timestamp`, text)
     const isPlausible = likely !== 's' || Number(text) < MAX_PLAUSIBLE_SECONDS
-    const isAmbiguous = isFirst && !isTypical && isPlausible
+    const isAmbiguous = isFirst && !hasRecordColumns && isPlausible
     const choices = [inUnit(likely), inUnit('ms'), AS_EVENTS]
     // As milliseconds, these are centuries away. The topic would reject them without naming the unit.
     if (isAmbiguous && (likely === 'us' || likely === 'ns'))
       throw new ReadingError(problem, choices)
-    doubt(problem, inUnit(likely), isAmbiguous ? choices : undefined)
+    reportAmbiguity(problem, inUnit(likely), isAmbiguous ? choices : undefined)
   }
 
   #likelyUnit(text: string): Unit {

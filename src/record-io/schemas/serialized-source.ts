@@ -27,10 +27,10 @@ export function serializedSource(
     const rows = new RowConverter(fields)
     const serialize = async (chunk: readonly SourceRecord[]): Promise<SourceRecord[]> => {
       const present = chunk.filter(({ record }) => record.value !== null)
-      const doubts = new Set(
+      const ambiguities = new Set(
         chunk.filter((each) => each.warnings).flatMap((each) => each.warnings!),
       )
-      const warnings = [...doubts]
+      const warnings = [...ambiguities]
       const warn = (warning: string): void => void warnings.push(warning)
       const texts = present.map(({ at, cells, record: { value } }) => {
         const text = cells ? rows.convert(at, cells(), warn) : value!.toString()
@@ -42,8 +42,8 @@ export function serializedSource(
         .serialize(texts, (index, warning) => warn(`${present[index]!.at}: ${warning}`))
         .catch((error: unknown) => {
           if (!(error instanceof InvalidValueError)) throw error
-          // A doubt about how the file is read often explains the mismatch.
-          const sentences = [`${present[error.index]?.at}: ${error.message}`, ...doubts]
+          // An ambiguity in how the file is read often explains the mismatch.
+          const sentences = [`${present[error.index]?.at}: ${error.message}`, ...ambiguities]
           throw new TypeError(sentences.join('. Note: '), { cause: error })
         })
       let next = 0

@@ -27,7 +27,7 @@ async function watch({ retriesUntilMs = 0, recoversAtMs = Infinity }) {
   let nowMs = 0
   const steps = [{ atMs: 0 }]
   const clock = {
-    calmSinceMs: 0,
+    faultsEndedMs: 0,
     nowMs: () => nowMs,
     async wait(ms: number) {
       nowMs += ms
@@ -38,7 +38,7 @@ async function watch({ retriesUntilMs = 0, recoversAtMs = Infinity }) {
     readState: async () => stateAfter(nowMs < recoversAtMs ? 1 : 4),
     progressMs: 0,
     traffic: { steps, unretried: new Set() },
-    stuck: { isDetected: false },
+    knownHangs: { isDetected: false },
     disturber: { joining: 0 },
   } as unknown as Probe
   const baseline = { states: [stateAfter(4)] } as unknown as Observation

@@ -45,7 +45,7 @@ function trialOf(
     fired: plan,
     status: 1,
     firedMs: 100,
-    calmSinceMs: 100,
+    faultsEndedMs: 100,
     progressMs: 100,
     durationMs: 15_000,
     states: [state],
@@ -56,7 +56,7 @@ function trialOf(
     events: [],
     warnings: [],
     inputs: new Map([['in', new Set([0])]]),
-    habits: new Set(),
+    behaviours: new Set(),
     totals: new Map([['ListOffsets', 1]]),
     duplicates: new Map(),
     redelivered: new Map(),
@@ -117,12 +117,12 @@ for (const [doubt, explained, others] of [
   ['slow', complete, { aftermath: { end: 'idle', quietMs: 0, stateAtTestEnd: stateOf('a') } }],
   ['slow', stateOf('a', { committed: 1 }), { aftermath: undefined, isRebalancing: true }],
   ['down', complete, { durationMs: 150, stops: [{ atMs: 100, status: undefined }] }],
-  ['retries', complete, { hasGivenUp: true }],
-  ['retries', stateOf('', { committed: 0 }), { aftermath: undefined, hasGivenUp: true }],
+  ['retries', complete, { hasUnretriedFailure: true }],
+  ['retries', stateOf('', { committed: 0 }), { aftermath: undefined, hasUnretriedFailure: true }],
   ['retries', stateOf('', { committed: 0 }), { aftermath: undefined, closedSinceMs: 1000 }],
   ['instances', complete, { fired: parsePlan('handover:Fetch::1') }],
   ['faults', stateOf('aabcd'), { hasOwnFaults: true }],
-  ['client', stateOf('a', { committed: 1 }), { isClientStuck: true }],
+  ['client', stateOf('a', { committed: 1 }), { hasKnownHang: true }],
   ['latest', stateOf('cd', { start: 2 }), delayedStart],
 ] as const) {
   t.test(`${doubt} excuses the failure that it explains, but no loss`, async (t) => {
@@ -137,8 +137,8 @@ for (const [doubt, explained, others] of [
 t.test('a reason does not excuse other harm', async (t) => {
   for (const others of [
     delayedStart,
-    { hasGivenUp: true },
-    { isClientStuck: true },
+    { hasUnretriedFailure: true },
+    { hasKnownHang: true },
     { fired: parsePlan('handover:Fetch::1') },
   ]) {
     for (const results of ['aabcd', 'bacd'])
@@ -165,7 +165,7 @@ t.test(
 const stored = { ...stateOf(''), outputs: [] }
 const sink = trialOf(stored, undefined, { durationMs: 1050 })
 const fetchAt = (atMs: number) => ({ api: 'Fetch', atMs }) as Step
-const late = { steps: [fetchAt(16_000)], progressMs: 16_000, calmSinceMs: 15_500 }
+const late = { steps: [fetchAt(16_000)], progressMs: 16_000, faultsEndedMs: 15_500 }
 const killedAtCommit = {
   fired: parsePlan('kill-at-commit:Fetch::1:5000ms'),
   stops: [{ atMs: 5000, status: undefined }],
@@ -179,12 +179,12 @@ t.test('a trial is a gap in coverage only without a sign of a loss or a crash', 
   t.equal(rate('slow', trialOf(complete, 'idle', late)), 'timeout')
   t.equal(rate('slow', trialOf(stored, 'idle', late), sink), 'timeout')
   t.equal(rate('retries', trialOf(pending, undefined, late)), 'timeout')
-  t.equal(rate('client', trialOf(pending, 'busy', { isClientStuck: true })), 'client')
+  t.equal(rate('client', trialOf(pending, 'busy', { hasKnownHang: true })), 'client')
 
   const restartedLate = { ...killedAtCommit, steps: [...killedAtCommit.steps, ...late.steps] }
   for (const [name, kind] of Object.entries({
     'committed input without results': rate('slow', trialOf(stateOf('ab'), 'busy', late)),
-    'a loss before a hang': rate('client', trialOf(stateOf('ab'), 'busy', { isClientStuck: true })),
+    'a loss before a hang': rate('client', trialOf(stateOf('ab'), 'busy', { hasKnownHang: true })),
     'a hang only in the repetition': rate('client', trialOf(stored, 'idle'), sink),
     'a crash': rate('slow', trialOf(complete, 'idle', { ...late, crashOutput: '' })),
     'no recovery': rate('slow', trialOf(stored, 'busy', late), sink),
@@ -275,7 +275,7 @@ t.test('a lost write with acks=0 is explained, with the time of its failure', as
     problem: 'closed',
   } as Step
   const failure = explainFailure(
-    assessed(stateOf('ad'), 'idle', { steps: [write], habits: new Set(['no-acks']) }),
+    assessed(stateOf('ad'), 'idle', { steps: [write], behaviours: new Set(['no-acks']) }),
     1,
   )
   t.match(failure.likelyCause, /acks=all/)

@@ -53,7 +53,7 @@ async function run(id: string, actions: readonly Action[]): Promise<string> {
       during: (_: Exchange, proceed: Proceed) => proceed(),
       withhold: () => record('release'),
     },
-    stuck: { observe() {} },
+    knownHangs: { observe() {} },
     service: {
       kill: record('kill'),
       terminate: (ms: number) => {
