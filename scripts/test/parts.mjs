@@ -31,6 +31,7 @@ const slowUnit = [
   'unit/protocol/codec-backends',
   'unit/protocol/mistakes/diagnose',
   'unit/protocol/record-survey',
+  'unit/record-io/generate/limits',
   'unit/security/tls/stores',
   'unit/traffic/decode/decode',
   'unit/traffic/eviction',

@@ -247,3 +247,54 @@ for (const ends of [[], ['commit'], ['abort', 'commit'], ['init', 'commit']]) {
     assertMatch(t, notes, ends[0] === 'commit' ? [{ findings: [{ text: /committed/ }] }] : [])
   })
 }
+
+const numbered = (count: number): string[] => Array.from({ length: count }, (_, i) => `k:${i}`)
+
+t.test('only the first 100 records of a batch and the last 100 batches are sought', async (t) => {
+  const { broker, reject, find } = await setUp(t)
+  const textOf = async () => (await find('write-not-repeated', QUIET_MS))[0]!.findings[0]!.text
+  await reject(numbered(100))
+  t.match(await textOf(), /not received 100 records/)
+  await reject(numbered(101), { partition: 1 })
+  t.match(await textOf(), /not received at least 100 records/)
+  await broker.reset()
+  for (const record of numbered(101)) await reject([record])
+  t.match(await textOf(), /not received 100 records/)
+})
+
+t.test('a request records at most 20 rejected batches, and 1 MiB of their records', async (t) => {
+  const { fixture, broker, find } = await setUp(t)
+  await broker.seed({ topics: { wide: { partitions: 21 } } })
+  const rejectAll = async (count: number, value: string): Promise<string> => {
+    const partitionData = Array.from({ length: count }, (_, index) => ({
+      index,
+      records: buildBatch({ timestamp: Date.now(), records: [recordOf(`${index}:${value}`)] }),
+    }))
+    const client = fixture.client(`shop-${count}`)
+    broker.faults.error('Produce', 'NOT_LEADER_OR_FOLLOWER').once()
+    const topicData = [{ name: 'wide', partitionData }]
+    await client.send('Produce', 12, {
+      transactionalId: null,
+      acks: -1,
+      timeoutMs: 10_000,
+      topicData,
+    })
+    const [note] = await find('write-not-repeated', QUIET_MS)
+    return note!.findings.find(({ clientId }) => clientId === `shop-${count}`)!.text
+  }
+  await rejectAll(21, 'a')
+  t.equal(historyOf(broker).rejectedWrites.all.length, 20)
+  t.match(
+    await rejectAll(3, 'x'.repeat(600_000)),
+    /1 record for `wide-0` and 1 record for `wide-1` since/,
+  )
+})
+
+t.test('no note appears if the topic has more new records than a diagnosis reads', async (t) => {
+  const { write, reject, find } = await setUp(t)
+  await reject(['lost:1'])
+  await write(numbered(10_000))
+  t.equal((await find('write-not-repeated', QUIET_MS)).length, 1)
+  await write(['k:last'])
+  t.strictSame(await find('write-not-repeated', QUIET_MS), [])
+})

@@ -1,5 +1,9 @@
 // Cases of times that the generated runs do not include.
+
 import t from 'tap'
+import { MAX_EMPTY_RESPONSES } from '../../../src/client/consumer/partition-scan.js'
+import { PooledResponse } from '../../../src/network/handler.js'
+import type { FetchResponse } from '../../../src/protocol/schema/fetch.js'
 import type {
   ListOffsetsRequest,
   ListOffsetsResponse,
@@ -131,5 +135,50 @@ t.test('--by-position warns if an open transaction has the record of its end', (
     t.equal((await until(5)).stderr, '')
     t.match((await until(6)).stderr, /^samsa: warning: no committed record of t-0 is at or .*\n$/)
     t.match((await until(7)).stderr, /^samsa: warning: .* where a transaction is open\n$/)
+  }),
+)
+
+/** Changes the records of the next Fetch responses. */
+function changeFetches(
+  cluster: CommandCluster,
+  count: number,
+  change: (records: Buffer) => Buffer,
+) {
+  let remaining = count
+  cluster.hooks.add((api, _, proceed) => {
+    if (api !== 'Fetch' || remaining-- <= 0) return undefined
+    return Promise.resolve(proceed()).then((result) => {
+      const response = result instanceof PooledResponse ? result.message : result
+      const partition = (response as FetchResponse).responses[0]!.partitions[0]!
+      Object.assign(partition, { records: change(Buffer.concat([partition.records ?? []].flat())) })
+      return result
+    })
+  })
+}
+
+t.test('a search repeats empty fetches up to its limit, and then keeps the records', (t) =>
+  CommandCluster.run(1, async (cluster) => {
+    const { topic, time } = await createTopic(cluster)
+    changeFetches(cluster, MAX_EMPTY_RESPONSES, () => Buffer.alloc(0))
+    const trim = () => run(cluster, `topics trim t --before ${time}`)
+    t.match((await trim()).stderr, /may be before .* the leader returns no records at offset 2/)
+    t.equal(await idsIn(topic), 'r2,r3,r4,r5')
+    changeFetches(cluster, MAX_EMPTY_RESPONSES - 1, () => Buffer.alloc(0))
+    t.equal((await trim()).stderr, '')
+    t.equal(await idsIn(topic), 'r4,r5')
+  }),
+)
+
+t.test('a search that starts within a corrupt batch stops at its own start', (t) =>
+  CommandCluster.run(1, async (cluster) => {
+    await createTopic(cluster)
+    await run(cluster, 'topics trim t --before 4')
+    changeFetches(cluster, Number.POSITIVE_INFINITY, (records) => {
+      // The byte belongs to the first record.
+      records[70]! ^= 1
+      return records
+    })
+    const { stderr } = await run(cluster, 'groups reset g --topic t --to @0 --dry-run')
+    t.match(stderr, /offset 4 of t-0 may be before the first record .* does not match its CRC/)
   }),
 )

@@ -5,6 +5,7 @@ import t from 'tap'
 import { runCommand } from '../../../../src/cli/run.js'
 import { startBroker } from '../../../../src/index.js'
 import { BinaryWriter } from '../../../../src/schema-registry/avro/binary-writer.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import { temporaryDirectory } from '../../../support/teardown.js'
 
 const FIRST_MS = 1_593_597_600_000
@@ -158,4 +159,18 @@ t.test('invalid options and fields write nothing', async (t) => {
     await t.rejects(samsa('import', 'invalid', csv, ...args.split(' ')), message, args)
   }
   await t.rejects(samsa('topics', 'describe', 'invalid'), /invalid/)
+})
+
+t.test('a stall of more than a second causes one warning', async (t) => {
+  const stderr: string[] = []
+  const host = { printStderr: (line: string) => void stderr.push(line) }
+  const environment = { SAMSA_BOOTSTRAP: broker.bootstrapServers }
+  broker.faults.add({ kind: 'delay', api: 'Produce', ms: 1500, times: 1 })
+  const args = ['stalled', '--template="{{counter}}"', '--rate=50', '--num=4', '--random-seed=7']
+  await runCommand('generate', args, environment, () => {}, host)
+  assertMatch(t, stderr, [
+    'samsa: generating values from the template; random seed: 7',
+    /^samsa: warning: The write is more than .* behind --rate 50, because/,
+  ])
+  t.equal(await broker.topic('stalled').count(), 4)
 })

@@ -1,6 +1,8 @@
 import t from 'tap'
 import { runCommand } from '../../../../src/cli/run.js'
+import { systemClock } from '../../../../src/env/time/clock.js'
 import { type RunningBroker, startBroker } from '../../../../src/index.js'
+import { GROUPS_PER_SLICE } from '../../../../src/observe/inspect/topic-groups.js'
 import { assertMatch } from '../../../support/assert-match.js'
 import { until } from '../../../support/until.js'
 
@@ -112,4 +114,93 @@ t.test('a pattern follows the topics that are created later', async (t) => {
   const { lines, notices } = await done
   t.strictSame(lines.sort(), ['orders\ta', 'orders-dlt\tb'])
   t.strictSame(notices, ['no topic matches orders* yet'])
+})
+
+/** Returns the groups `g00`, `g01` and so on. Every third one has not committed the first record of `late`. */
+function groupsOf(count: number) {
+  const ids = Array.from({ length: count }, (_, index) => `g${String(index).padStart(2, '0')}`)
+  const behind = ids.filter((_, index) => index % 3 === 0)
+  const groups = ids.map((id) => [id, { offsets: { late: behind.includes(id) ? 0 : 1 } }])
+  return {
+    ids,
+    behind,
+    seed: { topics: { late: { records: [{ value: 'a' }] } }, groups: Object.fromEntries(groups) },
+  }
+}
+
+t.test('each group has its own offsets, in every slice of groups', async (t) => {
+  const { ids, behind, seed } = groupsOf(2 * GROUPS_PER_SLICE + 3)
+  await using broker = await startBroker({ seed })
+  const { lines, notices } = await start(broker, 'records late late --json').done
+  assertMatch(t, JSON.parse(lines[0]!).records, [{ groups: ids, notCommittedBy: behind }])
+  t.strictSame(notices, [])
+})
+
+t.test('a group whose offsets cannot be read causes a warning', async (t) => {
+  await using broker = await startBroker({ seed: groupsOf(2).seed })
+  broker.faults.error('OffsetFetch', 'GROUP_AUTHORIZATION_FAILED')
+  const { notices, exitCode } = await start(broker, 'records late,').done
+  assertMatch(t, notices, [
+    /^warning: The lists of groups may be incomplete: cannot read the offsets of 2 groups, such as g00 /,
+  ])
+  t.equal(exitCode, 0)
+})
+
+t.test(
+  'a long output is in order, and loads the groups again only when they are old',
+  async (t) => {
+    const partOf = (rest: number) => ({
+      configs: KEEP,
+      records: Array.from({ length: 1300 }, (_, i) => ({
+        value: `${2 * i + rest}`,
+        timestamp: START_MS + 2 * i + rest,
+      })),
+    })
+    await using broker = await startBroker({
+      seed: { topics: { even: partOf(0), odd: partOf(1) } },
+    })
+    const lookups = broker.faults.add({ kind: 'delay', api: 'ListGroups', ms: 1 })
+    const read = async (msPerLine: number) => {
+      const values: number[] = []
+      const clock = { ...systemClock, monotonicMs: () => msPerLine * values.length }
+      const args = ['even', 'odd', '--all', '-b', broker.bootstrapServers]
+      const print = (line: string) => void values.push(Number(line.trim().split(/ +/).at(-1)))
+      await runCommand('records', args, {}, print, { clock })
+      return values.slice(1)
+    }
+    const all = Array.from({ length: 2600 }, (_, index) => index)
+    t.strictSame(await read(0), all)
+    t.equal(lookups.hits, 1)
+    t.strictSame(await read(2), all)
+    t.equal(lookups.hits, 1 + 3, 'once for each step of 1000 records')
+  },
+)
+
+t.test('a partition that exceeds its share of memory is read in several steps', async (t) => {
+  await using broker = await startBroker({
+    seed: { topics: { large: { configs: KEEP }, small: { configs: KEEP } } },
+  })
+  const expected: string[] = []
+  for (let i = 0; i < 24; i++) {
+    await broker
+      .topic('large')
+      .produce({ key: `${i}`, value: 'x'.repeat(400_000), timestamp: START_MS + 2 * i })
+    await broker
+      .topic('small')
+      .produce({ key: `${i}`, value: 'x', timestamp: START_MS + 2 * i + 1 })
+    expected.push(`large:${i}`, `small:${i}`)
+  }
+  t.strictSame((await start(broker, 'records large small -f %t:%k\\n').done).lines, expected)
+  const limited = await start(broker, 'records large small --max 47 -f %t:%k\\n').done
+  t.strictSame(limited.lines, expected.slice(0, 47))
+  assertMatch(t, limited.notices, [/^the output stops at 47 records/])
+  t.strictSame((await start(broker, 'records large small --max 48 -f %k').done).notices, [])
+})
+
+t.test('a hint names at most three internal topics', async (t) => {
+  const topics = Object.fromEntries(['a', 'b', 'c', 'd'].map((name) => [`_confluent-${name}`, {}]))
+  await using broker = await startBroker({ seed: { topics } })
+  t.strictSame((await start(broker, 'records _confluent-?').done).notices, [
+    'no topic matches _confluent-?; internal topics such as _confluent-a, _confluent-b, _confluent-c are read only by name',
+  ])
 })

@@ -14,6 +14,7 @@ import { seededRandom } from '../../../../src/env/random.js'
 import { type Clock, systemClock } from '../../../../src/env/time/clock.js'
 import { type BrokerOptions, startBroker } from '../../../../src/index.js'
 import { MAX_CLOSED } from '../../../../src/observe/history/client-history.js'
+import { MAX_EXAMINED_GROUPS } from '../../../../src/observe/inspect/topic-groups.js'
 import { ApiKey } from '../../../../src/protocol/api-keys.js'
 import { assertMatch } from '../../../support/assert-match.js'
 import { commandLine } from '../../../support/command-line.js'
@@ -243,3 +244,38 @@ t.test(
     }
   },
 )
+
+t.test('only the first 2000 groups are examined, and a sentence states that', async (t) => {
+  const { broker, bootstrap, clientsOf } = await setUp(t)
+  const ids = Array.from({ length: MAX_EXAMINED_GROUPS + 1 }, (_, index) => `g${10_000 + index}`)
+  await broker.seed({
+    groups: Object.fromEntries(ids.map((id) => [id, { offsets: { orders: 0 } }])),
+  })
+  const { readers, limitations } = await clientsOf('orders', bootstrap)
+  t.strictSame(
+    readers!.map(({ group }) => group),
+    ids.slice(0, -1),
+  )
+  t.match(limitations.at(-1), /only the first 2000 of 2001 groups were examined\.$/)
+})
+
+t.test('a finished command is a reader only if it had a group', async (t) => {
+  const { run, bootstrap, write, clientsOf } = await setUp(t)
+  await write('checkout', 'orders')
+  await run(['groups', 'commit', 'manual', 'payments=0', ...bootstrap])
+  await run([
+    'groups',
+    'reset',
+    'manual',
+    '--topic=orders',
+    '--to=earliest',
+    '--dry-run',
+    ...bootstrap,
+  ])
+  await runCommand('consume', ['orders', '--group=tail', '--num=1', ...bootstrap], {})
+  const readers = await until(async () => {
+    const found = (await clientsOf('orders')).readers!
+    return found.every(({ isActive }) => !isActive) && found
+  })
+  assertMatch(t, readers, [{ group: 'tail', clients: ['samsa'] }])
+})

@@ -1,5 +1,9 @@
 import t from 'tap'
-import { BrokerRecord } from '../../../../src/cli/discovery/broker-record.js'
+import {
+  BrokerRecord,
+  type BrokerState,
+  publishCopy,
+} from '../../../../src/cli/discovery/broker-record.js'
 import { findBrokerAt } from '../../../../src/cli/discovery/local-brokers.js'
 import { NodeDisk } from '../../../../src/env/disk/node-disk.js'
 import { directoryWith } from '../../../support/files.js'
@@ -45,3 +49,23 @@ for (const [release, files] of Object.entries(RECORDS)) {
     lock.release()
   })
 }
+
+t.test('a record in a data directory runs only while its process holds the lock', async (t) => {
+  const data = directoryWith(t, {})
+  const isRunning = (state: object) => {
+    const whole = {
+      ...STATE,
+      pid: process.pid,
+      directories: [data],
+      ...state,
+    } as unknown as BrokerState
+    publishCopy(data, `${data}/state`, whole)
+    return BrokerRecord.inDataDirectory(data)?.isRunning()
+  }
+  t.equal(await isRunning({}), false)
+  const lock = await new NodeDisk().lock(data)
+  t.equal(await isRunning({}), true)
+  t.equal(await isRunning({ pid: 2 ** 30 }), false, 'another process has the lock')
+  t.equal(await isRunning({ directories: [`${data}-original`] }), undefined, 'the data is a copy')
+  lock.release()
+})

@@ -38,3 +38,21 @@ t.test('records without partitions keep their order', async (t) => {
   const rows = [9, 3, 5].map((timestamp, id) => rowOf(undefined, timestamp, id))
   t.strictSame(await merged(rows, 0), rows)
 })
+
+t.test('only the first record decides whether the partitions are merged', async (t) => {
+  const idsOf = async (...rows: SourceRecord[]) => (await merged(rows, 0)).map(({ at }) => at)
+  t.strictSame(await idsOf(rowOf(0, 9, 0), rowOf(undefined, 3, 1), rowOf(1, 5, 2)), ['1', '2', '0'])
+  t.strictSame(await idsOf(rowOf(undefined, 9, 0), rowOf(0, 3, 1), rowOf(1, 1, 2)), ['0', '1', '2'])
+})
+
+t.test("the first merged record has the file's facts, also if several chunks follow", async (t) => {
+  const rows = Array.from({ length: 400 }, (_, id) => rowOf(id % 2, id, id))
+  rows[5] = { ...rows[5]!, partitionCount: 7, warnings: ['odd'] }
+  rows[6] = { ...rows[6]!, partitionCount: 3, warnings: ['odd'] }
+  const result = await merged(rows, 50_000)
+  t.strictSame([result[0]!.partitionCount, result[0]!.warnings], [7, ['odd']])
+  t.strictSame(
+    result.map(({ at }) => at),
+    rows.map(({ at }) => at),
+  )
+})
