@@ -18,7 +18,11 @@ const latestKafka = ['java', 'maven', 'latest kafka']
 const kafkajsClusters = ['cluster', 'cluster-groups', 'tap'].map((name) => `compat/kafkajs/${name}`)
 const commandStart = ['e2e/cli/command']
 const shells = ['e2e/cli/completion', 'e2e/cli/shell-quoting']
-const projectEdges = ['e2e/projects/data-loss', 'e2e/projects/ownership']
+const projectEdges = [
+  'e2e/projects/cleanup-histories',
+  'e2e/projects/data-loss',
+  'e2e/projects/ownership',
+]
 const consoleTopics = ['e2e/console/topics', 'e2e/console/search']
 const cleanerCrash = ['unit/storage/cleaner/crash']
 const slowStorage = ['unit/storage/large-batches', 'unit/storage/cleaner/model']

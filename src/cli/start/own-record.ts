@@ -8,12 +8,13 @@ import { addressText } from '../../env/net/address-text.js'
 import { HAS_SIGNALS } from '../../env/process/processes.js'
 import { randomUuid, systemRandom } from '../../env/random.js'
 import { pause, systemClock } from '../../env/time/clock.js'
-import type { SeedDifference } from '../../harness/seed/seed-comparison.js'
+import type { CleanupMode } from '../../harness/seed/cleanup-hold.js'
 import { BROKER_RECORD_FILE } from '../../storage/file-names.js'
 import {
   BACKGROUND_VARIABLE,
   BrokerRecord,
   type BrokerState,
+  CLEANUP_VARIABLE,
   dataDirectoriesOf,
   publishCopy,
   publishState,
@@ -41,6 +42,9 @@ const STOP_POLL_MS = 200
 const REFRESH_MS = 2000
 const REPAIR_MS = 1000
 
+/** The parts of the record that change while the broker runs. */
+export type DataState = Required<Pick<BrokerState, 'differences' | 'heldTopics'>>
+
 /** Writes the {@link BrokerRecord} of this process. */
 export class OwnRecord {
   readonly isBackground: boolean
@@ -59,6 +63,12 @@ export class OwnRecord {
     this.isBackground =
       directory !== undefined && listStateDirectories(this.#disk, environment).includes(directory)
     if (this.isBackground) this.#directory = directory
+  }
+
+  /** Only `samsa up` selects another mode than `warn`. */
+  get cleanupMode(): CleanupMode {
+    const mode = this.isBackground ? this.environment[CLEANUP_VARIABLE] : undefined
+    return mode === 'hold' || mode === 'accept' ? mode : 'warn'
   }
 
   /**
@@ -133,19 +143,23 @@ export class OwnRecord {
   }
 
   /** Keeps the published differences current, because retention and clients can add to them. */
-  async refresh(compare: () => Promise<readonly SeedDifference[]>, logger: Logger): Promise<void> {
+  async keepRefreshing(inspect: () => Promise<DataState>, logger: Logger): Promise<void> {
     for (;;) {
       await pause(systemClock, REFRESH_MS)
       if (this.#published === undefined) return
-      try {
-        const differences = await compare()
-        if (this.#published === undefined) return
-        const state = { ...this.#published, differences }
-        if (!isDeepStrictEqual(state, this.#published)) this.#write(state)
-      } catch (error) {
-        // The control API can stop the broker, or make its disk fail.
-        logger.debug({ err: error }, 'Failed to compare the data with the seed')
-      }
+      await this.refresh(inspect, logger)
+    }
+  }
+
+  async refresh(inspect: () => Promise<DataState>, logger: Logger): Promise<void> {
+    try {
+      const data = await inspect()
+      if (this.#published === undefined) return
+      const state = { ...this.#published, ...data }
+      if (!isDeepStrictEqual(state, this.#published)) this.#write(state)
+    } catch (error) {
+      // The control API can stop the broker, or make its disk fail.
+      logger.debug({ err: error }, 'Failed to compare the data with the seed')
     }
   }
 

@@ -22,6 +22,7 @@ import type { Instrumented } from '../nodes/server-faults.js'
 import type { ClusterOptions } from '../options/start-options.js'
 import { DEFAULT_BROKERS } from '../options/start-options.js'
 import { loggerOf } from '../options/user-logger.js'
+import type { CleanupHold } from '../seed/cleanup-hold.js'
 import { checkClusterDirectory } from './cluster-directory.js'
 import { ClusterNetwork } from './cluster-network.js'
 import {
@@ -66,6 +67,7 @@ export class ClusterParts implements Instrumented {
     clusterId = randomUuid(systemRandom),
     ports?: readonly number[],
     extraListener?: ExtraListener,
+    private readonly cleanupHold?: CleanupHold,
   ) {
     this.#clusterId = clusterId
     const { brokers = DEFAULT_BROKERS, controllers = CONTROLLERS, profile = 'test' } = options
@@ -238,6 +240,7 @@ export class ClusterParts implements Instrumented {
       network: () => this.network.node(machineOf(nodeId)),
       clusterId: () => this.#clusterId,
       innerListener: INTER_BROKER_LISTENER,
+      cleanupHold: this.cleanupHold,
       security: this.security,
       followsLoopback: true,
       onFailure: (error) => {

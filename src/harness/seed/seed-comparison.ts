@@ -25,11 +25,20 @@ export interface SeedDifference {
   readonly kind: 'edited' | 'expired' | 'incomplete' | 'missing' | 'changed' | 'leftover'
   /** Continues a sentence that starts with the resource and its name. */
   readonly text: string
+  /**
+   * The smallest step that removes the difference, if it is not a fresh start: a restart, the resource's
+   * deletion, its deletion and a restart (`reload`), or the removal of {@link config}.
+   */
+  readonly remedy?: 'restart' | 'delete' | 'reload' | 'unset'
+  readonly config?: string
+  /** Distinguishes the differences that have the same text, such as two edits of a topic's records. */
+  readonly revision?: string | undefined
 }
 
-type Finding = Pick<SeedDifference, 'kind' | 'text'>
+type Finding = Omit<SeedDifference, 'resource' | 'name'>
 
 const REMOVED: Finding = { kind: 'leftover', text: 'is no longer in the seed' }
+const DELETABLE: Finding = { ...REMOVED, remedy: 'delete' }
 
 /** Compares a broker with its startup seeds. The records, topics and schemas that clients add are no differences. */
 export class SeedComparison {
@@ -92,20 +101,32 @@ export class SeedComparison {
       ...this.#atStart.filter(({ resource, name }) => resource !== 'group' || !gone.includes(name)),
       ...gone
         .filter((name) => this.#declared.groups.has(name))
-        .map((name): SeedDifference => ({ resource: 'group', name, kind: 'missing', text })),
+        .map(
+          (name): SeedDifference => ({
+            resource: 'group',
+            name,
+            kind: 'missing',
+            text,
+            remedy: 'restart',
+          }),
+        ),
     ]
   }
 
   #compareTopic(name: string, recorded: SeededTopic | undefined): readonly Finding[] {
     const declared = this.#declared.topics.get(name)
     const topic = this.running().services.metadata.topicsByName.get(name)
-    if (topic === undefined) return declared ? [{ kind: 'missing', text: 'was deleted' }] : []
+    if (topic === undefined)
+      return declared ? [{ kind: 'missing', text: 'was deleted', remedy: 'restart' }] : []
     const seeded = recorded?.id === topic.id ? recorded : undefined
-    if (declared === undefined) return seeded ? [REMOVED] : []
+    if (declared === undefined) return seeded ? [{ ...DELETABLE, revision: topic.id }] : []
     const records = this.#compareRecords(name, declared, seeded?.records)
-    return [
-      ...(records ? [records] : []),
+    const content: Finding[] = [
+      ...(records ? [{ revision: `${topic.id} ${declared.digest}`, ...records }] : []),
       ...this.#compareLayout(topic, declared, seeded),
+    ]
+    return [
+      ...content.map((each): Finding => ({ remedy: 'reload', revision: topic.id, ...each })),
       ...this.#compareConfigs(name, declared, seeded),
     ]
   }
@@ -171,12 +192,17 @@ export class SeedComparison {
     const current = metadata.configs(ConfigResourceType.TOPIC, name)
     for (const [key, value] of declared.configs) {
       if (current.get(key) !== value)
-        yield { kind: 'changed', text: `no longer has ${key}=${value}` }
+        yield { kind: 'changed', text: `no longer has ${key}=${value}`, remedy: 'restart' }
     }
     for (const [key, value] of seeded?.configs ?? []) {
       if (declared.configs.has(key) || current.get(key) !== value) continue
       if (config.topicConfig(new Map()).text(key) === value) continue
-      yield { kind: 'leftover', text: `has ${key}=${value} from an earlier seed` }
+      yield {
+        kind: 'leftover',
+        text: `has ${key}=${value} from an earlier seed`,
+        remedy: 'unset',
+        config: key,
+      }
     }
   }
 
@@ -232,9 +258,13 @@ export class SeedComparison {
         this.#atStart.push({ resource: 'group', name, ...finding })
       const declared = this.#declared.groups.get(name)
       if (!existing.has(name)) groups.delete(name)
-      else if (declared === undefined) report(REMOVED)
+      else if (declared === undefined) report(DELETABLE)
       else if (declared !== digest)
-        report({ kind: 'edited', text: 'was created before its seed was edited' })
+        report({
+          kind: 'edited',
+          text: 'was created before its seed was edited',
+          revision: declared,
+        })
     }
   }
 }

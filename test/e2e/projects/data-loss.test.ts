@@ -1,5 +1,6 @@
-import { readdirSync, rmSync } from 'node:fs'
+import { readdirSync, readFileSync, rmSync } from 'node:fs'
 import t from 'tap'
+import { PROJECT_MARKER_FILE, SEED_RECORD_FILE } from '../../../src/storage/file-names.js'
 import { freePort } from '../../support/ports.js'
 import { until } from '../../support/until.js'
 import { FILE, Machine, OVERRIDE_FILE } from './machine.js'
@@ -16,10 +17,27 @@ config: { log.retention.check.interval.ms: 100, log.cleaner.backoff.ms: 100, ${c
 seed: { topics: { orders: { configs: { ${configs} } } } }
 ${rest}`
 
-const refusal = (cause: string) => ({
-  exitCode: 1,
-  stderr: new RegExp(`delete records of orders, because ${cause}.*\\n.*\\n.*samsa ${CONFIRM}\\n`),
+const seedOf = (orders: string, rest = ''): string =>
+  `seed: { topics: { orders: { ${orders} } }, ${rest} }`
+
+const hold = (cause: string) => ({
+  exitCode: 0,
+  stderr: new RegExp(`deletes no records of orders, because ${cause}.*samsa ${CONFIRM}\\n`),
 })
+
+const heldTopics = async (machine: Machine): Promise<unknown[]> =>
+  JSON.parse((await machine.run('a', 'status --json')).stdout).brokers[0].heldTopics
+
+/** Resolves when a retention check has run. */
+async function awaitRetention(machine: Machine): Promise<void> {
+  await machine.run(
+    'a',
+    'topics create canary --config retention.ms=1 --config cleanup.policy=delete',
+  )
+  await machine.run('a', 'produce canary x')
+  await until(async () => (await countRecords(machine, 'canary')) === 0, 'a retention check')
+  await machine.run('a', 'topics delete canary')
+}
 
 /** Imports two records with the same key, in separate batches. */
 async function writeOldRecords(machine: Machine, days: number): Promise<void> {
@@ -28,38 +46,192 @@ async function writeOldRecords(machine: Machine, days: number): Promise<void> {
   for (let i = 0; i < 2; i++) await machine.run('a', 'import orders ../old.jsonl')
 }
 
-const countRecords = async (machine: Machine): Promise<number> =>
-  JSON.parse((await machine.run('a', 'records orders --json')).stdout).records.length
+const countRecords = async (machine: Machine, topic = 'orders'): Promise<number> =>
+  JSON.parse((await machine.run('a', `records ${topic} --json`)).stdout).records.length
+
+const COMPACT = 'cleanup.policy: compact'
+const YEAR = `${365 * DAY_MS}`
 
 const CHANGES: readonly (readonly [before: string, after: string, cause: string])[] = [
-  [project(KEEP), project(''), 'log.retention.ms changes from -1 to 604800000'],
-  [project(KEEP), project('log.retention.hours: 1'), 'log.retention.ms changes from -1 to 3600000'],
-  [project(KEEP), project(KEEP, 'retention.ms: 1000'), 'the topic config retention.ms changes'],
-  [project(KEEP), project(`${KEEP}, log.retention.bytes: 0`), 'log.retention.bytes changes'],
-  [project(KEEP), project(KEEP, 'cleanup.policy: compact'), 'the topic config cleanup.policy'],
-  // The first retention check would run before the seed has set the config.
-  [project(KEEP), project('', 'retention.ms: -1'), 'log.retention.ms changes'],
-  [project('log.cleanup.policy: compact'), project(''), 'log.cleanup.policy changes'],
+  [project(KEEP), project(''), 'log.retention.ms has changed from -1 to 604800000'],
+  [project(KEEP), project('log.retention.hours: 1'), 'log.retention.ms .* -1 to 3600000'],
+  [project(KEEP), project(KEEP, 'retention.ms: 1000'), 'the topic config retention.ms'],
+  [project(KEEP), project(`${KEEP}, log.retention.bytes: 0`), 'log.retention.bytes'],
+  [
+    project('log.retention.hours: 1000'),
+    project('log.retention.hours: 1000', COMPACT),
+    'the topic config cleanup.policy',
+  ],
+  [project(KEEP), project(KEEP, COMPACT), 'the topic config cleanup.policy'],
+  [
+    project('log.cleanup.policy: compact, log.cleaner.enable: false'),
+    project(''),
+    'log.cleanup.policy',
+  ],
+  [project('log.cleaner.enable: false', COMPACT), project('', COMPACT), 'log.cleaner.enable'],
+  [
+    project(`log.cleaner.min.compaction.lag.ms: ${YEAR}`, COMPACT),
+    project('', COMPACT),
+    'log.cleaner.min.compaction.lag.ms',
+  ],
   [project(KEEP, '', 'brokers: 2'), project('', '', 'brokers: 2'), 'log.retention.ms'],
   [project(KEEP, '', 'users: { a: b }'), project('', '', 'users: { a: b }'), 'log.retention.ms'],
 ]
 
 for (const [before, after, cause] of CHANGES) {
-  t.test(`up refuses, also while the broker is stopped: ${cause}`, async (t) => {
-    await using machine = new Machine(t, { [A]: before })
-    await machine.run('a', 'up')
-    await writeOldRecords(machine, 10)
-    const running = machine.brokerProcesses()
-    machine.write({ [A]: after })
-    t.match(await machine.run('a', 'up'), refusal(cause))
-    t.strictSame(machine.brokerProcesses(), running)
-    await machine.killBrokers()
-    t.match(await machine.run('a', 'up'), refusal(cause))
-    machine.write({ [A]: before })
-    t.match(await machine.run('a', 'up'), { exitCode: 0 })
-    t.equal(await countRecords(machine), 2)
-  })
+  t.test(
+    `up holds a topic, also after a kill, until its earlier value returns: ${cause}`,
+    async (t) => {
+      await using machine = new Machine(t, { [A]: before })
+      await machine.run('a', 'up')
+      await writeOldRecords(machine, 10)
+      machine.write({ [A]: after })
+      t.match(await machine.run('a', 'up'), hold(cause))
+      await machine.killBrokers()
+      t.match(await machine.run('a', 'up'), hold(cause))
+      await awaitRetention(machine)
+      machine.write({ [A]: before })
+      const { exitCode, stderr } = await machine.run('a', 'up')
+      t.equal(exitCode, 0)
+      t.notMatch(stderr, CONFIRM)
+      t.equal(await countRecords(machine), 2)
+    },
+  )
 }
+
+/** Starts a broker that holds `orders`, because its default retention has become seven days. */
+async function startHeld(machine: Machine): Promise<void> {
+  machine.write({ [A]: project(KEEP) })
+  await machine.run('a', 'up')
+  await writeOldRecords(machine, 10)
+  machine.write({ [A]: project('') })
+  await machine.run('a', 'up')
+}
+
+t.test(
+  'up, status and doctor name a held topic, until the running broker gets a confirmation',
+  async (t) => {
+    await using machine = new Machine(t)
+    await startHeld(machine)
+    const { stderr } = hold('log.retention.ms')
+    t.match(await machine.run('a', 'up'), { stdout: /already running/, stderr })
+    t.match(await machine.run('a', 'status'), { exitCode: 0, stderr })
+    t.match(
+      (await machine.run('a', 'doctor --json')).stdout,
+      /deletes no records of orders.*accept-data-loss/,
+    )
+    const setting = {
+      topic: 'orders',
+      setting: 'log.retention.ms',
+      before: '-1',
+      after: '604800000',
+    }
+    t.strictSame(JSON.parse((await machine.run('a', 'up --json')).stdout).heldTopics, [setting])
+    t.match(await machine.run('a', CONFIRM), { exitCode: 0, stdout: /clean-up is confirmed/ })
+    await until(async () => (await countRecords(machine)) === 0, 'the deletion')
+    t.match(await machine.run('a', CONFIRM), { stdout: /already running/, stderr: /^$/ })
+  },
+)
+
+t.test(
+  "a client's change of the setting ends the hold, and a change of another does not",
+  async (t) => {
+    await using machine = new Machine(t)
+    await startHeld(machine)
+    await machine.run('a', 'configs set topic orders retention.bytes=1000000000')
+    t.equal((await heldTopics(machine)).length, 1)
+    await machine.run('a', `configs set topic orders retention.ms=${30 * DAY_MS}`)
+    t.strictSame(await heldTopics(machine), [])
+    await machine.killBrokers()
+    t.equal((await machine.run('a', 'up')).stderr, '')
+    await machine.run('a', 'configs set topic orders retention.ms=1000')
+    await until(async () => (await countRecords(machine)) === 0, 'the deletion')
+  },
+)
+
+t.test("a client's stricter default causes no hold at the next start", async (t) => {
+  await using machine = new Machine(t, { [A]: project(KEEP) })
+  await machine.run('a', 'up')
+  await writeOldRecords(machine, 1)
+  await machine.run('a', `configs set broker 1 log.retention.ms=${YEAR}`)
+  await machine.run('a', 'down')
+  t.equal((await machine.run('a', 'up')).stderr, '')
+})
+
+t.test('start warns once, and leaves the earlier settings for up', async (t) => {
+  await using machine = new Machine(t, { [A]: project(KEEP) })
+  await machine.run('a', 'up')
+  await writeOldRecords(machine, 5)
+  await machine.run('a', 'down')
+  machine.write({ [A]: project('') })
+  const warning =
+    /log.retention.ms has changed from -1 to 604800000, so the broker can delete older records of orders/
+  t.match((await machine.run('a', 'start --background')).stderr, warning)
+  t.strictSame(await heldTopics(machine), [])
+  await machine.run('a', 'down')
+  t.equal((await machine.run('a', 'start --background')).stderr, '')
+  await machine.run('a', 'down')
+  machine.days = 3
+  t.match(await machine.run('a', 'up'), hold('log.retention.ms'))
+  await awaitRetention(machine)
+  t.equal(await countRecords(machine), 2)
+  await machine.run('a', 'down')
+  await machine.run('a', 'start --background')
+  await until(async () => (await countRecords(machine)) === 0, 'the deletion')
+})
+
+t.test('the unconfirmed settings in the marker of 0.8.0 hold their topic', async (t) => {
+  await using machine = new Machine(t, { [A]: project('') })
+  await machine.run('a', 'up')
+  await writeOldRecords(machine, 5)
+  await machine.run('a', 'down')
+  const metadata = readFileSync(machine.path('a/samsa-data/orders-0/partition.metadata'), 'utf8')
+  const id = /topic_id: (\S+)/.exec(metadata)![1]!
+  const earlier = { 'retention.ms': '-1', 'retention.bytes': '-1', 'cleanup.policy': 'delete' }
+  const marker = { file: FILE, unconfirmed: { [id]: earlier } }
+  machine.write({ [`a/samsa-data/${PROJECT_MARKER_FILE}`]: JSON.stringify(marker) })
+  for (const line of ['start --background', 'down']) await machine.run('a', line)
+  t.match(await machine.run('a', 'up'), hold('log.retention.ms has changed from -1'))
+  for (const line of [CONFIRM, 'down']) await machine.run('a', line)
+  t.equal((await machine.run('a', 'up')).stderr, '')
+})
+
+t.test('a project file for the data of a plain start causes no hold', async (t) => {
+  await using machine = new Machine(t, { 'a/.git': '' })
+  await machine.run('a', 'start --background --port 0')
+  await machine.run('a', 'produce orders x')
+  await machine.run('a', 'stop')
+  machine.write({ [A]: 'port: 0' })
+  t.match(await machine.run('a', 'up'), { exitCode: 0, stderr: /^$/ })
+})
+
+t.test('a failed start with a longer retention causes no hold', async (t) => {
+  await using machine = new Machine(t, { [A]: project('') })
+  await machine.run('a', 'up')
+  await writeOldRecords(machine, 1)
+  await machine.run('a', 'down')
+  machine.write({
+    [A]: project(KEEP),
+    [OVERRIDE]: 'seed: { groups: { g: { offsets: { absent: 1 } } } }',
+  })
+  t.equal((await machine.run('a', 'up')).exitCode, 1)
+  machine.write({ [A]: project(''), [OVERRIDE]: '' })
+  t.match(await machine.run('a', 'up'), { exitCode: 0, stderr: /^$/ })
+})
+
+t.test('two seeds may raise both compaction lags', async (t) => {
+  const lags = (min: number, max: number) =>
+    `min.compaction.lag.ms: ${min}, max.compaction.lag.ms: ${max}`
+  await using machine = new Machine(t, { [A]: project(KEEP, lags(10, 100)) })
+  await machine.run('a', 'up')
+  await writeOldRecords(machine, 1)
+  machine.write({
+    [A]: project(KEEP, lags(1000, 5000)),
+    [OVERRIDE]: seedOf('configs: { max.compaction.lag.ms: 9000 }'),
+  })
+  t.equal((await machine.run('a', 'up')).exitCode, 0)
+  t.match((await machine.run('a', 'configs topic orders')).stdout, /max.compaction.lag.ms +9000/)
+})
 
 t.test('a confirmed start deletes the records, and later ones need no confirmation', async (t) => {
   await using machine = new Machine(t, { [A]: project(KEEP) })
@@ -74,22 +246,25 @@ t.test('a confirmed start deletes the records, and later ones need no confirmati
   t.match(await machine.run('a', 'up'), { exitCode: 0 })
 })
 
-t.test('a change that deletes nothing needs no confirmation', async (t) => {
+t.test('a change that retains as much, or a topic without records, causes no hold', async (t) => {
   await using machine = new Machine(t, { [A]: project(KEEP) })
   await machine.run('a', 'up')
   await writeOldRecords(machine, 10)
   for (const text of [
-    project('log.retention.hours: 1000'),
-    project(`${KEEP}, log.retention.bytes: 1`),
-    project('log.initial.task.delay.ms: 30000', 'retention.ms: -1'),
+    project('log.retention.ms: "9223372036854775807"'),
+    project(`${KEEP}, log.cleaner.delete.retention.ms: 1`),
+    project('log.initial.task.delay.ms: 0', 'retention.ms: -1'),
   ]) {
     machine.write({ [A]: text })
     t.match(await machine.run('a', 'up'), { exitCode: 0, stdout: /is ready/ }, text)
+    t.strictSame(await heldTopics(machine), [], text)
   }
+  await awaitRetention(machine)
   t.equal(await countRecords(machine), 2)
   await machine.run('a', 'topics purge orders')
   machine.write({ [A]: project('', 'retention.ms: 1000') })
-  t.match(await machine.run('a', 'up'), { exitCode: 0 }, 'purged records do not count')
+  await machine.run('a', 'up')
+  t.strictSame(await heldTopics(machine), [], 'purged records do not count')
 })
 
 t.test('a dynamic default keeps the records that the file does not', async (t) => {
@@ -98,20 +273,6 @@ t.test('a dynamic default keeps the records that the file does not', async (t) =
   await writeOldRecords(machine, 10)
   t.match(await machine.run('a', 'configs set broker 1 log.retention.ms=-1'), { exitCode: 0 })
   machine.write({ [A]: project('log.initial.task.delay.ms: 0') })
-  t.match(await machine.run('a', 'up'), { exitCode: 0 })
-  t.equal(await countRecords(machine), 2)
-})
-
-t.test('records that expire only by a later start need a confirmation then', async (t) => {
-  await using machine = new Machine(t, { [A]: project(KEEP) })
-  await machine.run('a', 'up')
-  await writeOldRecords(machine, 5)
-  machine.write({ [A]: project('') })
-  t.match(await machine.run('a', 'up'), { exitCode: 0, stderr: /warning: log.retention.ms/ })
-  await machine.run('a', 'down')
-  machine.days = 3
-  t.match(await machine.run('a', 'up'), refusal('log.retention.ms changes from -1'))
-  machine.write({ [A]: project(KEEP) })
   t.match(await machine.run('a', 'up'), { exitCode: 0 })
   t.equal(await countRecords(machine), 2)
 })
@@ -142,10 +303,12 @@ t.test('up keeps the records of a start with flags, and of data without a marker
   await machine.run('a', 'start --background --set log.retention.ms=-1')
   await writeOldRecords(machine, 10)
   await machine.run('a', 'stop')
-  t.match(await machine.run('a', 'up'), refusal('log.retention.ms changes from -1'))
-  rmSync(machine.path('a/samsa-data/samsa-seeded-subjects'))
+  t.match(await machine.run('a', 'up'), hold('log.retention.ms has changed from -1'))
+  await machine.run('a', 'down')
+  for (const name of [SEED_RECORD_FILE, PROJECT_MARKER_FILE])
+    rmSync(machine.path(`a/samsa-data/${name}`))
   machine.write({ [A]: project('') })
-  t.match(await machine.run('a', 'up'), refusal('log.retention.ms is 604800000, and its earlier'))
+  t.match(await machine.run('a', 'up'), hold('log.retention.ms is 604800000, and its earlier'))
 })
 
 t.test('a failed start restores the users, the profile and the data', async (t) => {
@@ -175,11 +338,21 @@ t.test("another branch's topic retention ends with that branch", async (t) => {
   await machine.run('a', 'down')
   machine.days = 2
   machine.write({ [A]: project(KEEP) })
-  t.match(await machine.run('a', 'up'), { exitCode: 1 }, 'the first check would be too early')
-  machine.write({ [A]: project(`${KEEP}, log.initial.task.delay.ms: 30000`) })
   t.match(await machine.run('a', 'up'), { exitCode: 0, stderr: /^.*Removed retention.ms=.*\n$/ })
   t.notMatch((await machine.run('a', 'configs topic orders')).stdout, /retention/)
   t.equal(await countRecords(machine), 2)
+})
+
+t.test("another branch's configs end together, and only if the defaults retain more", async (t) => {
+  await using machine = new Machine(t, { [A]: project(KEEP, `${COMPACT}, retention.ms: 1000`) })
+  const configs = async () => (await machine.run('a', 'configs topic orders')).stdout
+  await machine.run('a', 'up')
+  machine.write({ [A]: project('') })
+  await machine.run('a', 'up')
+  t.match(await configs(), /compact/, 'the default policy would delete old records')
+  machine.write({ [A]: project(KEEP) })
+  await machine.run('a', 'up')
+  t.notMatch(await configs(), /compact|retention/)
 })
 
 t.test('the retention of a seed from the command line stays', async (t) => {
@@ -215,9 +388,6 @@ t.test('an interrupted --fresh has named the old data', async (t) => {
   t.match(stdout, /the old data is in \S+samsa-data\.old-/)
 })
 
-const seedOf = (orders: string, rest = ''): string =>
-  `seed: { topics: { orders: { ${orders} } }, ${rest} }`
-
 t.test('the configs of several seeds take effect together', async (t) => {
   const override = (rest = '') => ({
     [OVERRIDE]: seedOf(`configs: { retention.ms: ${365 * DAY_MS} }`, rest),
@@ -229,12 +399,12 @@ t.test('the configs of several seeds take effect together', async (t) => {
   // The policy alone would delete the records, by the default retention.
   machine.write({ [A]: project('', 'cleanup.policy: delete, retention.ms: -1') })
   machine.write(override('groups: { g: { offsets: { absent: 1 } } }'))
-  t.match(await machine.run('a', 'up'), {
-    exitCode: 1,
-    stderr: /absent.*retention.ms .* to 31536000000.*cleanup.policy .* from compact to delete/,
-  })
+  t.match(await machine.run('a', 'up'), { exitCode: 1, stderr: /^(?!.*changed).*absent/s })
   machine.write(override())
-  t.match(await machine.run('a', 'up'), { exitCode: 0, stderr: '' })
+  t.match(await machine.run('a', 'up'), {
+    exitCode: 0,
+    stderr: /cleanup.policy .* from compact to delete.*retention.ms .* to 31536000000/s,
+  })
   t.equal(await countRecords(machine), 2)
 })
 
@@ -247,27 +417,6 @@ t.test('a seed writes to an empty topic with its own configs', async (t) => {
   for (const line of ['up', 'down']) await machine.run('a', line)
   machine.write({ [A]: base('records: [{ value: keyless }]') })
   t.match(await machine.run('a', 'up'), { exitCode: 0 })
-})
-
-t.test('a config that retains records does not wait for later seeds', async (t) => {
-  const topic = (configs: string) => `topics: { orders: { configs: { ${configs} } } }`
-  await using machine = new Machine(t, {
-    [A]: project(KEEP),
-    'a/keep.yaml': topic('retention.ms: -1'),
-    'a/broken.yaml': 'groups: { g: { offsets: { absent: 1 } } }',
-    'a/tune.yaml': topic('max.message.bytes: 2000000'),
-  })
-  await machine.run('a', 'up')
-  await writeOldRecords(machine, 10)
-  await machine.run('a', 'down')
-  // The second seed stops the start where a slow one would let the first retention check run.
-  machine.write({ [A]: 'port: 0\nseed: [keep.yaml, broken.yaml, tune.yaml]' })
-  const failed = await machine.run('a', 'start --background')
-  t.match(failed, { exitCode: 1, stderr: /keep\.yaml: The seed changed retention\.ms/ })
-  t.notMatch(failed.stderr, /max\.message\.bytes/)
-  machine.write({ [A]: 'port: 0' })
-  await machine.run('a', 'start --background')
-  t.match((await machine.run('a', 'topics describe orders')).stdout, /retention\.ms\W+-1/)
 })
 
 t.test('an invalid config among those of several seeds names its file', async (t) => {
@@ -320,33 +469,7 @@ t.test('a failed start leaves no shorter retention of several seeds', async (t) 
   machine.write({ [A]: `port: 0\nconfig: { ${KEEP} }\nseed: [strict.yaml, tune.yaml]` })
   t.match(await machine.run('a', 'start --background'), {
     exitCode: 0,
-    stderr: /strict\.yaml: The seed changed retention\.ms .* will delete/,
+    stderr: /strict\.yaml: The seed changed retention\.ms .* can delete older records of orders/s,
   })
   t.match(await configs(), /retention\.ms\W+1000/)
-})
-
-t.test('any other config takes effect with the first seed that has its final value', async (t) => {
-  const topic = (configs: string) => `topics: { orders: { configs: { ${configs} } } }`
-  await using machine = new Machine(t, {
-    [A]: project(KEEP),
-    'a/first.yaml': topic(
-      'cleanup.policy: compact, max.message.bytes: 2000000, delete.retention.ms: 1',
-    ),
-    'a/broken.yaml': 'groups: { g: { offsets: { absent: 1 } } }',
-    'a/last.yaml': topic(
-      'cleanup.policy: compact, delete.retention.ms: 2, min.compaction.lag.ms: 3',
-    ),
-  })
-  await machine.run('a', 'up')
-  await writeOldRecords(machine, 10)
-  await machine.run('a', 'down')
-  // Only the policy protects the records from the default retention.
-  machine.write({ [A]: 'port: 0\nseed: [first.yaml, broken.yaml, last.yaml]' })
-  t.match(await machine.run('a', 'start --background'), { exitCode: 1, stderr: /absent/ })
-  machine.write({ [A]: 'port: 0' })
-  await machine.run('a', 'start --background')
-  const { stdout } = await machine.run('a', 'topics describe orders')
-  t.match(stdout, /cleanup\.policy\W+compact/)
-  t.match(stdout, /max\.message\.bytes\W+2000000/)
-  t.notMatch(stdout, /delete\.retention\.ms|min\.compaction\.lag\.ms/)
 })

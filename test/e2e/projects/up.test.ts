@@ -26,7 +26,7 @@ t.test('status and doctor report edits and differences, and their advice works',
     (await machine.run('a', 'start --background')).stderr,
     /already running .* run: samsa up\n/,
   )
-  t.match(await run('up'), { exitCode: 0, stderr: /topic orders .* edited.* samsa up --fresh\n$/ })
+  t.match(await run('up'), { exitCode: 0, stderr: /topic orders .* edited.* samsa up --fresh/ })
   t.match((await run('doctor')).stdout, /topic orders .* edited/)
   const fresh = await run('up --fresh')
   t.match(fresh, SILENT)
@@ -39,24 +39,28 @@ t.test('status and doctor report edits and differences, and their advice works',
   t.strictSame(readdirSync(machine.path('a/src')), ['x'])
 })
 
-t.test('up reports a shorter retention, also on a branch without the file', async (t) => {
+t.test('start reports a shorter retention, also on a branch without the file', async (t) => {
   await using machine = new Machine(t, { [A]: project('tea', 'config: { log.retention.ms: -1 }') })
   t.match(await machine.run('a', 'up'), SILENT)
-  machine.write({ [A]: project('tea', 'config: { log.retention.hours: 1000 }') })
-  t.match((await machine.run('a', 'up')).stderr, /from -1 to 3600000000.* records of orders/)
   await machine.run('a', 'down')
   rmSync(machine.path(A))
-  t.match((await machine.run('a', 'start --background --port 0')).stderr, /to 604800000/)
+  t.match(
+    (await machine.run('a', 'start --background --port 0')).stderr,
+    /from -1 to 604800000.* records of orders/,
+  )
 })
 
-t.test('up reports the other defaults that delete records', async (t) => {
+t.test('up names each setting that is stricter than the earlier one', async (t) => {
   await using machine = new Machine(t)
   for (const [config, stderr] of [
     ['log.cleanup.policy: "compact,delete"', /^$/],
     ['log.cleanup.policy: compact', /^$/],
-    ['', /log.cleanup.policy has changed from compact to delete.* of orders\./],
-    ['log.retention.bytes: 9000', /log.retention.bytes has changed from -1 to 9000.* of orders\./],
-    ['log.retention.bytes: 9001', /^$/],
+    ['', /orders, because log.cleanup.policy has changed from compact to delete\. /],
+    ['log.cleanup.policy: compact', /^$/],
+    [
+      'log.cleanup.policy: "compact,delete", log.cleaner.delete.retention.ms: 1',
+      /log.cleanup.policy .*, and log.cleaner.delete.retention.ms has changed from 86400000 to 1\. /,
+    ],
   ] as const) {
     machine.write({ [A]: project('tea, key: k', `config: { ${config} }`) })
     t.match(await machine.run('a', 'up'), { exitCode: 0, stderr }, config)
@@ -262,3 +266,45 @@ t.test(
     }
   },
 )
+
+const seeded = (topics: string) => ({
+  [A]: `profile: fast\nport: 0\nseed: { topics: { ${topics} } }`,
+})
+const ordersWith = (value: string): string => `orders: { records: [{ value: ${value} }] }`
+
+t.test('up reports each difference once, and its advice works', async (t) => {
+  const extra = `${ordersWith('tea')}, extra: {}`
+  await using machine = new Machine(t, seeded(extra))
+  const up = async (topics: string): Promise<string> => {
+    machine.write(seeded(topics))
+    return (await machine.run('a', 'up')).stderr
+  }
+  await up(extra)
+  t.match(
+    await up(ordersWith('tea')),
+    /extra is no longer in the seed. .* run: samsa topics delete extra\n$/,
+  )
+  for (const topics of [ordersWith('tea'), extra, ordersWith('tea')]) t.equal(await up(topics), '')
+  t.match((await machine.run('a', 'status')).stderr, /extra is no longer in the seed/)
+  const advice =
+    /^[^;]*orders was loaded before.* run: samsa topics delete orders; samsa up .*--fresh/
+  t.match(await up(ordersWith('cake')), advice)
+  t.equal(await up(ordersWith('cake')), '')
+  t.match(await up(ordersWith('pie')), advice, 'another edit is a new difference')
+  await machine.run('a', 'topics delete orders')
+  t.match(await machine.run('a', 'up'), {
+    stdout: /because the seed restores topic orders/,
+    stderr: /^$/,
+  })
+  t.match((await machine.run('a', 'records orders')).stdout, /pie/)
+})
+
+t.test('the advice for a leftover config removes it', async (t) => {
+  await using machine = new Machine(t, seeded('orders: { configs: { segment.ms: 5000 } }'))
+  await machine.run('a', 'up')
+  machine.write(seeded('orders: {}'))
+  const [, advice] = /run: samsa (.*)/.exec((await machine.run('a', 'up')).stderr)!
+  t.equal(advice, 'configs unset topic orders segment.ms')
+  await machine.run('a', advice!)
+  t.equal((await machine.run('a', 'status')).stderr, '')
+})

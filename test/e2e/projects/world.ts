@@ -38,10 +38,6 @@ export interface Project {
   isKilled: boolean
   /** The month-old values in `archive`, which has the default retention. */
   archived: string[]
-  /** Whether the data has been used without retention, and no deletion has been confirmed since. */
-  isKept: boolean
-  /** Whether the data can have other records that are older than seven days. */
-  isAged: boolean
   /** Whether an event since the data directory's creation can have caused a difference. */
   isDisturbed: boolean
 }
@@ -71,8 +67,6 @@ export class World {
       purged: [],
       isKilled: false,
       archived: [],
-      isKept: false,
-      isAged: false,
       isDisturbed: false,
     }))
     for (const project of this.projects) this.#write(project)
@@ -95,19 +89,23 @@ export class World {
   async up(project: Project, directory: string, flags = '', variables = {}): Promise<void> {
     const before = this.machine.brokerProcesses(project.name)
     const result = await this.machine.run(directory, `up --json${flags}`, variables)
-    if (this.#isRefused(project, result, flags)) {
+    if (this.#isRefused(project, result)) {
       assert.deepEqual(this.machine.brokerProcesses(project.name), before, 'nothing is stopped')
       return
     }
-    const isCurrent = flags !== ' --fresh' && this.#isCurrent(project)
-    const { action, differences } = JSON.parse(result.stdout)
+    const confirmsHold = flags === ` ${CONFIRM}` && /clean-up is confirmed/.test(result.stderr)
+    const isCurrent = flags !== ' --fresh' && !confirmsHold && this.#isCurrent(project)
+    const { action, differences, heldTopics } = JSON.parse(result.stdout)
     assert.equal(action === 'none', isCurrent, `the action was ${action}`)
     if (project.running && project.running.main !== this.machine.main)
       assert.match(result.stderr, /release/, 'another release is mentioned')
     if (!isCurrent) this.#started(project, flags)
     if (!project.isDisturbed)
       assert.doesNotMatch(result.stderr, /warning/, 'an unchanged project is silent')
-    assert.equal(/samsa up --fresh/.test(result.stderr), differences.length > 0, result.stderr)
+    if (differences.length === 0) assert.doesNotMatch(result.stderr, /differs from the seed/)
+    assert.equal(result.stderr.includes(CONFIRM), heldTopics.length > 0, result.stderr)
+    if (project.files.branch === 'expiring' && project.archived.length > 0)
+      assert.match(result.stderr, /deletes no records of .*archive.*log.retention.ms/)
     if (!isCurrent) await this.#compare(project, differences)
   }
 
@@ -126,7 +124,7 @@ export class World {
       this.machine.run(directory, 'up --json'),
       this.machine.run(directory, 'up --json', this.#otherShell),
     ])
-    const refusals = results.map((result) => this.#isRefused(project, result, '', true))
+    const refusals = results.map((result) => this.#isRefused(project, result, true))
     assert.equal(new Set(refusals).size, 1, 'all have the same result')
     if (refusals[0]) return
     const changes = results.filter(({ stdout }) => JSON.parse(stdout).action !== 'none')
@@ -215,7 +213,7 @@ export class World {
   async waitEightDays(): Promise<void> {
     for (const project of this.projects) {
       if (project.running) await this.down(project, project.name)
-      Object.assign(project, { isAged: project.hasData, isDisturbed: true })
+      project.isDisturbed = true
     }
     this.machine.days += 8
   }
@@ -247,7 +245,6 @@ export class World {
     const { exitCode, stderr } = await this.machine.run('', line)
     assert.equal(exitCode, 0, stderr)
     project.archived.push(value)
-    project.isAged = true
   }
 
   async purge(project: Project, directory: string): Promise<void> {
@@ -310,12 +307,9 @@ export class World {
     project.running = { ...structuredClone(project.files), main: this.machine.main }
     project.hasData = true
     if (!project.isKilled || flags === ' --fresh') project.purged = []
-    const isKeeping = project.files.branch === 'keeping'
-    if (flags === ' --fresh') {
-      const empty = { written: [], archived: [], isAged: false, isDisturbed: false }
-      Object.assign(project, { ...empty, isKept: false })
-    } else if (flags !== '' && !isKeeping) Object.assign(project, { archived: [], isKept: false })
-    project.isKept ||= isKeeping
+    if (flags === ' --fresh')
+      Object.assign(project, { written: [], archived: [], isDisturbed: false })
+    else if (flags !== '' && project.files.branch !== 'keeping') project.archived = []
   }
 
   async #expectFailure(project: Project, result: Promise<Result>): Promise<void> {
@@ -325,17 +319,13 @@ export class World {
       Object.assign(project.running, { isRestored: true, main: this.machine.main })
   }
 
-  #mayExpire({ files, isKept, isAged }: Project): boolean {
-    return files.branch === 'expiring' && isKept && isAged
-  }
-
   #mayBeRefused(project: Project): boolean {
     const isFileless = project.files.branch === 'fileless'
-    return isFileless || this.#mayExpire(project) || this.#rivalOf(project) !== undefined
+    return isFileless || this.#rivalOf(project) !== undefined
   }
 
   /** Checks that `up` has refused if it must, and only if it may. */
-  #isRefused(project: Project, result: Result, flags: string, isAnyShell = false): boolean {
+  #isRefused(project: Project, result: Result, isAnyShell = false): boolean {
     const { exitCode, stderr } = result
     const mentions = (...texts: string[]): true => {
       assert.equal(exitCode, 1, `up must refuse, and mention ${texts}`)
@@ -343,18 +333,13 @@ export class World {
       return true
     }
     if (project.files.branch === 'fileless') return mentions(FILE, `samsa up ${CONFIRM}`)
-    const mayExpire = flags === '' && this.#mayExpire(project) && !this.#isCurrent(project)
-    const isExpiryReported = mayExpire && stderr.includes(CONFIRM)
     const rival = this.#rivalOf(project)
-    if (rival !== undefined && !isExpiryReported) {
+    if (rival !== undefined) {
       const owner = isAnyShell
         ? 'in use'
         : `in use by the project in ${this.machine.path(rival.name)}`
       return mentions(owner, OVERRIDE_FILE)
     }
-    if (mayExpire && project.archived.length > 0)
-      return mentions('archive', 'log.retention.ms', `samsa up ${CONFIRM}`)
-    if (isExpiryReported) return mentions('log.retention.ms')
     assert.equal(exitCode, 0, stderr)
     return false
   }
