@@ -283,12 +283,14 @@ export class PartitionCoordinator<S extends StateMachine> {
       return
     }
     const pending = { outcome, resolve, reject }
+    // Any outcome can depend on the loaded records.
+    const isImmediate = outcome.isImmediate && this.options.log.highWatermark >= this.#loadedOffset
     if (outcome.records.length === 0) {
-      if (outcome.isImmediate) this.#respond(pending, null)
+      if (isImmediate) this.#respond(pending, null)
       else this.#respondAt(this.#appliedOffset, pending)
       return
     }
-    if (outcome.isImmediate) resolve(outcome.response)
+    if (isImmediate) resolve(outcome.response)
     const parts = outcome.isSplittable ? this.#split(outcome.records) : [outcome.records]
     for (const records of parts) {
       const part = { records, response: undefined }

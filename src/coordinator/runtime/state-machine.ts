@@ -14,8 +14,8 @@ export interface Outcome<Response> {
    */
   readonly response: Response | Promise<Response>
   /**
-   * Sends the response without waiting for the high watermark, because it depends on no uncommitted
-   * record. A failure of the records then reaches only {@link completed}.
+   * Sends the response without waiting for the records that this leader has appended, because it
+   * depends on none of them. A failure of the records then reaches only {@link completed}.
    */
   readonly isImmediate?: boolean
   /**

@@ -144,3 +144,10 @@ t.test('a controller that has resigned during a stop logs no stack trace', (t) =
 t.test('the checker sees the disconnection of a member that only sent a commit', (t) =>
   t.resolves(simulateCluster(2078066)),
 )
+
+t.test(
+  'a new coordinator does not confirm what it has loaded before that is committed',
+  async (t) => {
+    for (const seed of [5079131, 5079143]) await t.resolves(simulateCluster(seed))
+  },
+)

@@ -2,6 +2,7 @@
 import t, { type Test } from 'tap'
 import { MAX_BACKGROUND_CREATIONS } from '../../../src/broker/cluster/auto-topic-creation.js'
 import { SocketTransport } from '../../../src/client/socket-transport.js'
+import { QuorumChannel } from '../../../src/controller/quorum-channel.js'
 import { QuorumController } from '../../../src/controller/quorum-controller.js'
 import { ErrorCode } from '../../../src/protocol/errors.js'
 import {
@@ -165,6 +166,26 @@ t.test(
       await cluster.sleep(30_000)
       t.equal(seen.count, MAX_BACKGROUND_CREATIONS)
     }),
+)
+
+t.test('an automatic creation ends with its broker', (t) =>
+  CommandCluster.run(1, async (cluster) => {
+    const { prototype } = QuorumChannel
+    const { request } = prototype
+    let afterClose = 0
+    prototype.request = function (this: QuorumChannel, ...args) {
+      if (this.isClosed && args[0] === 'CreateTopics') afterClose++
+      return request.apply(this, args)
+    } as typeof request
+    t.teardown(() => {
+      prototype.request = request
+    })
+    await cluster.stop(9)
+    await autoCreate(cluster, 'pending')
+    await cluster.stop(1)
+    await cluster.sleep(1_000)
+    t.equal(afterClose, 0)
+  }),
 )
 
 t.test('a starting broker lists itself in its first response', (t) =>

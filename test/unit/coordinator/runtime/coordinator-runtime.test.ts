@@ -91,7 +91,7 @@ t.test('a read waits for the write in flight of a partition without other replic
   t.equal(read.response, 'a')
 })
 
-t.test('a read waits until the loaded records are committed', async (t) => {
+t.test('a read or an immediate outcome waits until the loaded records are committed', async (t) => {
   const { log, runtime, write, pacing } = start()
   const read = () => new TrackedRequest(runtime.read(0, ({ committed }) => committed.join()))
   const elect = async (leaderEpoch: number) => {
@@ -108,6 +108,11 @@ t.test('a read waits until the loaded records are committed', async (t) => {
   await elect(3)
   write('b')
   const served = read()
+  const immediate = new TrackedRequest(
+    runtime.run(0, (machine) => ({ ...machine.count(), isImmediate: true })),
+  )
+  await settle()
+  t.equal(immediate.isSettled, false)
   log.commit(1)
   await settle()
   t.equal(late.errorCode, ErrorCode.REQUEST_TIMED_OUT)
