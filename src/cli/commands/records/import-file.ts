@@ -57,11 +57,12 @@ const SCHEMA_OPTIONS = [
   'key-subject',
   'value-subject',
 ] as const
+const firstWord = (name: string): string => name.split('-')[0]!
 const ROW_FLAGS: readonly string[] = ROW_OPTIONS.map(flagOf)
 /** The options that a suggested command repeats, sorted by their first words. It has its own row options. */
 const REPEATED_OPTIONS = optionNames(importOptions)
   .filter((name) => !ROW_FLAGS.includes(name))
-  .sort((a, b) => a.split('-')[0]!.localeCompare(b.split('-')[0]!))
+  .sort((a, b) => Number(firstWord(a) > firstWord(b)) - Number(firstWord(a) < firstWord(b)))
 const EXPIRED_ADVICE =
   'To give the records current timestamps instead, replay them with --speed FACTOR, or with --rate N and --shift-field FIELD'
 const VALUE_COLUMN_NOTICE =

@@ -3,10 +3,7 @@ import { knownTopic } from '../../../client/metadata.js'
 import { KafkaOperations } from '../../../operations/kafka-operations.js'
 import type { Operations } from '../../../operations/operations.js'
 import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import {
-  InvalidValueError,
-  schemaSerializer,
-} from '../../../record-io/schemas/schema-serializer.js'
+import { InvalidValueError } from '../../../record-io/schemas/schema-serializer.js'
 import type { RecordSeed } from '../../../record-io/values/record-seed.js'
 import { recreatedTargetError, shortId } from '../../../record-io/write/write-progress.js'
 import { isPlainValue } from '../../../schema-registry/decoding/framing.js'
@@ -25,6 +22,7 @@ import type { ProduceCall, ProduceOption } from './options.js'
 import { type InputLine, ProducedLines } from './produced-lines.js'
 import { blankLineTest, inputBatches, lineSplitter, notifyReplacedBytes } from './record-input.js'
 import { notifyKcatPartitioner } from './spelling-notices.js'
+import { checkSubjectOptions, subjectSerializer } from './subject-serializer.js'
 import { plainValueWarnings } from './subject-warning.js'
 import { WriteWatch } from './write-watch.js'
 
@@ -176,10 +174,7 @@ function checkOptions(call: ProduceCall): void {
     if (!call.isGiven(option) || anyOf.some(call.isGiven)) return
     throw new UsageError(`--${option} requires --${anyOf.join(' or --')}`)
   }
-  for (const part of PARTS) {
-    require(`${part}-version`, `${part}-subject`)
-    require(`${part}-message`, `${part}-subject`)
-  }
+  for (const part of PARTS) checkSubjectOptions(call, part)
   require('key-subject', 'key', 'key-separator', 'format')
   require('schema-registry', 'value-subject', 'key-subject')
 }
@@ -312,11 +307,8 @@ async function serializerOf(
   store: SchemaStore | undefined,
   part: (typeof PARTS)[number],
 ): Promise<Serialize> {
-  const subject = call.value(`${part}-subject`)
-  if (store === undefined || subject === undefined) return async (inputs) => inputs
-  const [version, message] = [call.integer(`${part}-version`), call.value(`${part}-message`)]
-  const choice = { subject, version, message }
-  const serializer = await schemaSerializer(store.schemas, store.formats, choice)
+  const serializer = store && (await subjectSerializer(call, store, part))
+  if (serializer === undefined) return async (inputs) => inputs
   return async (inputs) => {
     const invalid = inputs.findIndex((each) => each !== null && !isUtf8(each))
     if (invalid >= 0) throw new InvalidValueError(invalid, 'the text is not valid UTF-8')

@@ -174,3 +174,21 @@ t.test('a stall of more than a second causes one warning', async (t) => {
   ])
   t.equal(await broker.topic('stalled').count(), 4)
 })
+
+t.test('a suggested command repeats the options of the import', async (t) => {
+  const file = fileOf('untitled.csv', '1,2\n3,4\n')
+  const repeated =
+    '--key-subject protobuf --key-version 1 --key-message A --num 1 --rate 2 --value-subject avro --shift-field a --shift-field b --dry-run --loop --partition-by-key'
+  await t.rejects(
+    samsa(
+      'import',
+      'untitled',
+      file,
+      ...repeated
+        .split(/ (?=--)/)
+        .reverse()
+        .flatMap((each) => each.split(' ')),
+    ),
+    new RegExp(`${repeated.replace('a --shift-field b', 'b --shift-field a')} --json `),
+  )
+})
