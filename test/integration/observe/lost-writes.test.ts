@@ -298,3 +298,25 @@ t.test('no note appears if the topic has more new records than a diagnosis reads
   await write(['k:last'])
   t.strictSame(await find('write-not-repeated', QUIET_MS), [])
 })
+
+t.test('the search starts at the oldest rejected write', async (t) => {
+  const { write, reject, find } = await setUp(t)
+  const earlier = { timestamp: Date.now() - 30_000 }
+  await reject(['repeated:1'], earlier)
+  await write(['repeated:1'], earlier)
+  await write(numbered(150), earlier)
+  await reject(['lost:1'])
+  const text = /not received 1 record for/
+  assertMatch(t, await find('write-not-repeated', QUIET_MS), [{ findings: [{ text }] }])
+})
+
+t.test('a client may still retry after the broker has closed its connection', async (t) => {
+  const { broker, write, reject, find } = await setUp(t)
+  const startMs = performance.now()
+  await reject(['a:1'])
+  broker.faults.disconnect('Produce', 'after').once()
+  await write(['b:2'])
+  await until(() => !historyOf(broker).connections.some(isOpen))
+  t.strictSame(await find('write-not-repeated', startMs - performance.now()), [])
+  t.equal((await find('write-not-repeated', QUIET_MS)).length, 1)
+})

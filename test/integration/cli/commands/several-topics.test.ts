@@ -169,7 +169,9 @@ t.test(
       return values.slice(1)
     }
     const all = Array.from({ length: 2600 }, (_, index) => index)
+    const fetches = broker.faults.add({ kind: 'delay', api: 'Fetch', ms: 1 })
     t.strictSame(await read(0), all)
+    t.ok(fetches.hits <= 10, 'the records that fit in memory are fetched together')
     t.equal(lookups.hits, 1)
     t.strictSame(await read(2), all)
     t.equal(lookups.hits, 1 + 3, 'once for each step of 1000 records')

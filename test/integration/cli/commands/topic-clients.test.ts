@@ -279,3 +279,12 @@ t.test('a finished command is a reader only if it had a group', async (t) => {
   })
   assertMatch(t, readers, [{ group: 'tail', clients: ['samsa'] }])
 })
+
+t.test("the token of a local broker's console is sent to it", async (t) => {
+  const { broker, bootstrap, write, clientsOf, publish } = await setUp(t, {
+    controlToken: 'secret',
+  })
+  await write('checkout', 'orders')
+  await publish(`${broker.controlUrl}/console/?token=secret`)
+  t.strictSame(writersIn(await clientsOf('orders', bootstrap)), ['checkout'])
+})
