@@ -4,6 +4,7 @@ import type { Brokers } from '../../client/brokers.js'
 import { fetchMetadata } from '../../client/metadata.js'
 import type { RequestClient } from '../../client/node-client.js'
 import { hasCode, isRetriable } from '../../client/retry.js'
+import { partitionForKey } from '../../coordinator/partition-for-key.js'
 import { pause } from '../../env/time/clock.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import { counted, listed } from '../../util/format.js'
@@ -31,24 +32,35 @@ export interface Listing<T> {
   readonly gaps: readonly ListingGap[]
 }
 
-/** Lists the items of one broker. @throws KafkaError for any error code in a response */
-type CoordinatorQuery<T> = (client: RequestClient) => Promise<readonly T[]>
+/** The requests with which the coordinators of one internal topic are listed. */
+export interface CoordinatorQuery<T> {
+  readonly topic: string
+  /** Lists the items of one broker. @throws KafkaError for any error code in a response */
+  readonly list: (client: RequestClient) => Promise<readonly T[]>
+  /** Describes items that need not exist, and returns their error codes. */
+  readonly describe: (client: RequestClient, keys: string[]) => Promise<readonly number[]>
+  readonly keyOf: (item: T) => string
+}
+
+/** The leader of each partition, and the partitions that have failed over from their first replica. */
+interface Leadership {
+  readonly leaders: readonly number[]
+  readonly failedOver: readonly number[]
+}
 
 /**
  * Queries every broker, and waits briefly for a coordinator that is loading or moving.
  *
- * @param topic the internal topic of the coordinators
  * @throws the first error if all brokers fail, and a retry cannot help
  */
 export async function listFromCoordinators<T>(
   brokers: Brokers,
-  topic: string,
   query: CoordinatorQuery<T>,
 ): Promise<Listing<T>> {
   const { clock } = brokers
   const deadlineMs = clock.monotonicMs() + LOAD_TIMEOUT_MS
   for (;;) {
-    const listing = await listOnce(brokers, topic, query)
+    const listing = await listOnce(brokers, query)
     const isSettled = !listing.gaps.some(({ error }) => isLoadingOrMoving(error))
     if (isSettled || clock.monotonicMs() >= deadlineMs) return listing
     await pause(clock, LOAD_POLL_MS)
@@ -58,21 +70,23 @@ export async function listFromCoordinators<T>(
 export const isLoadingOrMoving = (error: unknown): boolean =>
   hasCode(error, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, ErrorCode.NOT_COORDINATOR)
 
-async function listOnce<T>(
-  brokers: Brokers,
-  topic: string,
-  query: CoordinatorQuery<T>,
-): Promise<Listing<T>> {
-  const before = await leadersOf(brokers, topic)
+async function listOnce<T>(brokers: Brokers, query: CoordinatorQuery<T>): Promise<Listing<T>> {
+  const { topic } = query
+  const before = await leadershipOf(brokers, topic)
   const { clients, nodeIds } = brokers
-  const outcomes = await Promise.allSettled(clients.map(query))
+  const outcomes = await Promise.allSettled(
+    clients.map(async (client, i) => {
+      if (before && brokers.withFailover) await requireLoaded(client, nodeIds[i]!, before, query)
+      return query.list(client)
+    }),
+  )
   const failures = outcomes.flatMap((each, i) =>
     each.status === 'rejected' ? { nodeId: nodeIds[i]!, error: each.reason as Error } : [],
   )
   const [first] = failures
   if (first && failures.length === clients.length && !isRetriable(first.error)) throw first.error
 
-  const leaders = await leadersOf(brokers, topic)
+  const leaders = (await leadershipOf(brokers, topic))?.leaders
   const partitionsWhere = (isAffected: (leader: number, partition: number) => boolean): number[] =>
     (leaders ?? []).flatMap((leader, partition) => (isAffected(leader, partition) ? partition : []))
   const gaps: ListingGap[] = []
@@ -87,22 +101,56 @@ async function listOnce<T>(
   const problem = isElsewhere ? 'has no leader in this process' : 'has no reachable leader'
   if (offline.length > 0) gaps.push(gapIn(topic, offline, ErrorCode.LEADER_NOT_AVAILABLE, problem))
   // Neither the old nor the new leader may have listed such a partition.
-  const moved = partitionsWhere((leader, partition) => leader !== (before?.[partition] ?? leader))
+  const moved = partitionsWhere(
+    (leader, partition) => leader !== (before?.leaders[partition] ?? leader),
+  )
   if (moved.length > 0)
     gaps.push(gapIn(topic, moved, ErrorCode.NOT_COORDINATOR, 'has changed its leader'))
-  return {
-    items: outcomes.flatMap((each) => (each.status === 'fulfilled' ? each.value : [])),
-    gaps,
+  const items = new Map<string, T>()
+  for (const [i, outcome] of outcomes.entries()) {
+    for (const item of outcome.status === 'fulfilled' ? outcome.value : []) {
+      const key = query.keyOf(item)
+      // A deposed coordinator still lists its items until it receives the new metadata.
+      const isLeader = () => leaders?.[partitionForKey(key, leaders.length)] === nodeIds[i]
+      if (!items.has(key) || isLeader()) items.set(key, item)
+    }
   }
+  return { items: [...items.values()], gaps }
 }
 
-/** Returns the leader of each partition, or undefined if they are unknown, as without the Describe permission. */
-async function leadersOf(brokers: Brokers, topic: string): Promise<readonly number[] | undefined> {
+/**
+ * Apache Kafka omits a partition that is not loaded yet from a list, without an error. Only a description reports it.
+ * @throws KafkaError if the broker has not loaded a partition that it has taken over
+ */
+async function requireLoaded<T>(
+  client: RequestClient,
+  nodeId: number,
+  { leaders, failedOver }: Leadership,
+  { describe }: CoordinatorQuery<T>,
+): Promise<void> {
+  const unkeyed = new Set(failedOver.filter((partition) => leaders[partition] === nodeId))
+  const keys: string[] = []
+  for (let number = 0; unkeyed.size > 0; number++) {
+    const key = `samsa-probe-${number}`
+    if (unkeyed.delete(partitionForKey(key, leaders.length))) keys.push(key)
+  }
+  if (keys.length === 0) return
+  const errors = (await describe(client, keys)).map((code) => new KafkaError(code as ErrorCode))
+  const loading = errors.find(isLoadingOrMoving)
+  if (loading !== undefined) throw loading
+}
+
+/** Returns undefined if the leaders are unknown, as without the Describe permission. */
+async function leadershipOf(brokers: Brokers, topic: string): Promise<Leadership | undefined> {
   const { errorCode, partitions } = (await fetchMetadata(brokers, [topic])).topics[0]!
-  if (errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return []
-  if (partitions.length === 0) return undefined
+  if (partitions.length === 0 && errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
+    return undefined
   const inOrder = partitions.toSorted((a, b) => a.partitionIndex - b.partitionIndex)
-  return inOrder.map(({ leaderId }) => leaderId)
+  const failedOver = inOrder.filter(({ leaderId, replicaNodes }) => leaderId !== replicaNodes[0])
+  return {
+    leaders: inOrder.map(({ leaderId }) => leaderId),
+    failedOver: failedOver.map(({ partitionIndex }) => partitionIndex),
+  }
 }
 
 function gapIn(topic: string, partitions: number[], code: ErrorCode, problem: string): ListingGap {

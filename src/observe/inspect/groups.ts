@@ -12,13 +12,16 @@ import type {
   GroupState,
 } from '../../admin/views.js'
 import type { Brokers } from '../../client/brokers.js'
-import type { RequestClient } from '../../client/node-client.js'
 import { hasCode } from '../../client/retry.js'
 import { OFFSETS_TOPIC } from '../../coordinator/group/offsets-topic.js'
 import { decode } from '../../protocol/codec/index.js'
 import { decodeSubscribedTopics } from '../../protocol/consumer-protocol.js'
 import { ErrorCode, KafkaError, requireNone } from '../../protocol/errors.js'
 import { ConsumerProtocolAssignment } from '../../protocol/schema/consumer-protocol.js'
+import {
+  DescribeGroupsRequest,
+  DescribeGroupsResponse,
+} from '../../protocol/schema/describe-groups.js'
 import type { ListGroupsRequest } from '../../protocol/schema/list-groups.js'
 import { OffsetFetchRequest, OffsetFetchResponse } from '../../protocol/schema/offset-fetch.js'
 import { byTopicPartition } from '../../protocol/topic-partition.js'
@@ -109,14 +112,22 @@ function classicView(groupId: string, group: DescribedClassicGroup): GroupDescri
 }
 
 /** Lists the groups of all coordinators, in the order of the responses. */
-export async function groupListing(
+export function groupListing(
   brokers: Brokers,
   filters?: Partial<ListGroupsRequest>,
 ): Promise<Listing<ListedGroup>> {
-  const query = (client: RequestClient) => listGroups(client, filters)
-  const { items, gaps } = await listFromCoordinators(brokers, OFFSETS_TOPIC, query)
-  // A deposed coordinator still lists its groups until it receives the new metadata.
-  return { items: [...new Map(items.map((each) => [each.groupId, each])).values()], gaps }
+  return listFromCoordinators(brokers, {
+    topic: OFFSETS_TOPIC,
+    list: (client) => listGroups(client, filters),
+    describe: async (client, groups) => {
+      const response = await client.send(DescribeGroupsRequest, DescribeGroupsResponse, 5, {
+        groups,
+        includeAuthorizedOperations: false,
+      })
+      return response.groups.map(({ errorCode }) => errorCode)
+    },
+    keyOf: ({ groupId }) => groupId,
+  })
 }
 
 /** Lists the ids of all groups, sorted. */

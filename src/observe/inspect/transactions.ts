@@ -23,11 +23,13 @@ export const OPEN_STATES: ReadonlySet<string> = new Set([
 
 /** Lists the state of all transactional ids, sorted by id. */
 export async function transactionListing(brokers: Brokers): Promise<Listing<TransactionView>> {
-  const { items, gaps } = await listFromCoordinators(
-    brokers,
-    TRANSACTION_STATE_TOPIC,
-    coordinatedBy,
-  )
+  const { items, gaps } = await listFromCoordinators(brokers, {
+    topic: TRANSACTION_STATE_TOPIC,
+    list: coordinatedBy,
+    describe: async (client, ids) =>
+      (await describe(client, ids)).map(({ errorCode }) => errorCode),
+    keyOf: ({ transactionalId }) => transactionalId,
+  })
   return { items: items.toSorted((a, b) => (a.transactionalId < b.transactionalId ? -1 : 1)), gaps }
 }
 
@@ -40,12 +42,7 @@ export async function coordinatedBy(client: RequestClient): Promise<readonly Tra
   requireNone(listed.errorCode)
   const transactionalIds = listed.transactionStates.map((each) => each.transactionalId).sort()
   if (transactionalIds.length === 0) return []
-  const { transactionStates } = await client.send(
-    DescribeTransactionsRequest,
-    DescribeTransactionsResponse,
-    0,
-    { transactionalIds },
-  )
+  const transactionStates = await describe(client, transactionalIds)
   // An id can expire between the two requests.
   const existing = transactionStates.filter(
     ({ errorCode }) => errorCode !== ErrorCode.TRANSACTIONAL_ID_NOT_FOUND,
@@ -60,6 +57,15 @@ export async function coordinatedBy(client: RequestClient): Promise<readonly Tra
     startedMs: each.transactionStartTimeMs,
     partitions: each.topics.map(({ topic, partitions }) => ({ topic, partitions })),
   }))
+}
+
+async function describe(
+  client: RequestClient,
+  transactionalIds: string[],
+): Promise<DescribeTransactionsResponse['transactionStates']> {
+  const request = { transactionalIds }
+  return (await client.send(DescribeTransactionsRequest, DescribeTransactionsResponse, 0, request))
+    .transactionStates
 }
 
 /** States in which the client has its EndTxn response but markers are still being written. */

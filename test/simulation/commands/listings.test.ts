@@ -3,6 +3,7 @@ import t from 'tap'
 import { OFFSETS_TOPIC } from '../../../src/coordinator/group/offsets-topic.js'
 import { partitionForKey } from '../../../src/coordinator/partition-for-key.js'
 import { TRANSACTION_STATE_TOPIC } from '../../../src/coordinator/transaction/transaction-config.js'
+import { listFromCoordinators } from '../../../src/observe/inspect/coordinators.js'
 import { waitForMarkers } from '../../../src/observe/inspect/transactions.js'
 import { ErrorCode, type ErrorName } from '../../../src/protocol/errors.js'
 import { assertMatch } from '../../support/assert-match.js'
@@ -72,6 +73,23 @@ for (const { command, key, api, topic } of LISTINGS) {
       await cluster.startNode(2)
       t.strictSame(await list(cluster), complete, 'a restart')
     }),
+  )
+
+  t.test(
+    `${command} waits for a new coordinator that omits its partitions, as in Apache Kafka`,
+    (t) =>
+      withNames(async (cluster) => {
+        await cluster.stop((await leadersOf(cluster, topic))[0]!)
+        const loadedMs = cluster.world.passedMs + 2_000
+        cluster.hooks.add((name, exchange) => {
+          if (cluster.world.passedMs >= loadedMs) return undefined
+          if (name === api) return refuse(exchange, 'NONE')
+          return name === api.replace('List', 'Describe')
+            ? refuse(exchange, 'COORDINATOR_LOAD_IN_PROGRESS')
+            : undefined
+        })
+        t.strictSame(await list(cluster), complete)
+      }),
   )
 
   t.test(`${command} is complete if a coordinator moves during the listing`, (t) =>
@@ -249,5 +267,26 @@ t.test('waitForMarkers waits for a loading coordinator, but not for an unavailab
     const brokers = Object.create(cluster.operator, { clients: { value: [{ send }] } })
     await waitForMarkers(() => brokers, ['orders'], cluster.world.clock)
     t.strictSame(codes, [NONE])
+  }),
+)
+
+t.test("an item that a deposed coordinator also lists is the leader's", (t) =>
+  withNames(async (cluster) => {
+    const leaders = await leadersOf(cluster, OFFSETS_TOPIC)
+    const brokers = cluster.operator
+    let requests = 0
+    const { items } = await listFromCoordinators(brokers, {
+      topic: OFFSETS_TOPIC,
+      list: async () => {
+        const nodeId = brokers.nodeIds[requests++]
+        return NAMES.map((name) => ({ name, nodeId }))
+      },
+      describe: async () => [],
+      keyOf: ({ name }) => name,
+    })
+    t.strictSame(
+      items,
+      NAMES.map((name) => ({ name, nodeId: leaders[partitionForKey(name, leaders.length)] })),
+    )
   }),
 )

@@ -13,13 +13,14 @@ export const CLUSTER_RULES = {
     tone: 'bad',
     title: 'Controller quorum is unavailable',
     cause:
-      'A majority of the controllers is down, or the brokers cannot reach it. Until it returns, no topic is created, no leader is elected, and stopped brokers remain in the metadata.',
+      'A majority of the controllers is down or unreachable, or is still electing a leader. Without a leader, no topic is created, no leader is elected, and stopped brokers remain in the metadata.',
     remedy: 'Start the stopped controllers, and check the network between the nodes.',
   },
   'no-leader': {
     tone: 'bad',
     title: 'Partition has no leader',
-    cause: 'No in-sync replica of the partition is running and reachable.',
+    cause:
+      'No in-sync replica of the partition is running and reachable, or its leader has just failed and is not replaced yet.',
     remedy: ({ command }) =>
       `Start a broker that has a replica. ${command('brokers')} shows which brokers are down.`,
     absorbs: [
