@@ -262,6 +262,13 @@ t.test('timers come from machine-time.ts, which bypasses fake timers', async (t)
   t.strictSame(violations, [])
 })
 
+t.test('promises are recognized with isPromise, because libraries replace the class', async (t) => {
+  t.strictSame(
+    sources.filter((file) => /\binstanceof\s+Promise\b/.test(stripLiterals(code.get(file)!))),
+    [],
+  )
+})
+
 t.test('errors are logged in the field that loggers expect', async (t) => {
   const call = /\b[lL]og(?:ger)?\.(?:debug|info|warn|error)\(\s*\{(?:[^{}]|\{[^}]*\})*\}/g
   // Under any other name than `err`, pino and others print an error as {}.

@@ -66,7 +66,7 @@ const splitIntoChunks = (common, folder) =>
     plugins: [oneCoreChunk(common.absWorkingDir)],
     // Most targets of `import()` have no default export.
     logOverride: { 'import-is-undefined': 'silent' },
-    inject: ['src/env/process/node-global.ts'],
+    inject: ['src/env/process/node-global.ts', 'src/env/process/native-promise.ts'],
     define: {
       ...common.define,
       ...Object.fromEntries(NODE_GLOBALS.map((name) => [name, `globalThis.${name}`])),

@@ -17,6 +17,7 @@ import type {
 } from '../storage/producer/transaction-verification.js'
 import { type PreparedBatch, prepareBatch } from '../storage/validation/batch-preparation.js'
 import { completed } from '../util/completed.js'
+import { isPromise } from '../util/is-promise.js'
 import { ChangeWatchers } from './change-watchers.js'
 import type { TopicSettings } from './config/topic-settings.js'
 import { compareDuplicate } from './duplicate-comparison.js'
@@ -98,7 +99,7 @@ export class Partition {
   readToEnd(offset: number, maxBytes: number): LogSlice | Promise<LogSlice> {
     const { log } = this
     const slice = log.read(offset, maxBytes, log.logEndOffset, true)
-    if (!(slice instanceof Promise)) return slice
+    if (!isPromise(slice)) return slice
     return slice.catch((error: unknown) => {
       if (this.log === log) throw error
       return this.readToEnd(offset, maxBytes)

@@ -13,6 +13,7 @@ import { servedVersions } from '../network/versions.js'
 import { apiName } from '../protocol/api-keys.js'
 import { decode, EncodeError, encodeToBuffer, type Message } from '../protocol/codec/index.js'
 import { ErrorCode, KafkaError } from '../protocol/errors.js'
+import { isPromise } from '../util/is-promise.js'
 import type { NodeClient, RequestClient } from './node-client.js'
 
 const CLIENT_ID = 'samsa'
@@ -102,7 +103,7 @@ export class InProcessTransport implements NodeClient {
   }
 
   #track<T>(result: T | Promise<T>): T | Promise<T> {
-    if (!(result instanceof Promise)) return result
+    if (!isPromise(result)) return result
     return new Promise<T>((resolve, reject) => {
       this.#inFlight.add(reject)
       void result.then(resolve, reject).finally(() => this.#inFlight.delete(reject))

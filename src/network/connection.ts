@@ -3,6 +3,7 @@ import type { NetworkError, NetworkSocket, SocketListener } from '../env/net/net
 import type { Timer } from '../env/time/clock.js'
 import type { Scheduler } from '../env/time/scheduler.js'
 import type { BufferPool } from '../util/buffer-pool.js'
+import { isPromise } from '../util/is-promise.js'
 import { Queue } from '../util/queue.js'
 import type { FrameDispatcher, SaslAuthenticator } from './authentication.js'
 import type { ServerLimits } from './connection-limits.js'
@@ -363,7 +364,7 @@ export class Connection implements SocketListener, LargeRequestReader {
     this.#inFlight.push(request)
     this.owner.inFlightBytesChanged(request.bytes)
     const reply = dispatcher.dispatch(frame, this.peer)
-    if (!(reply instanceof Promise)) {
+    if (!isPromise(reply)) {
       this.#settle(request, frame, reply)
       return
     }

@@ -17,6 +17,7 @@ import {
 } from '../protocol/codec/index.js'
 import { ErrorCode, KafkaError } from '../protocol/errors.js'
 import { credentialsOffset, withoutLengths } from '../protocol/mistakes/credentials.js'
+import { isPromise } from '../util/is-promise.js'
 import { isRangeError } from '../util/realms.js'
 import {
   addRejection,
@@ -163,7 +164,7 @@ export class RequestDispatcher {
     } catch (error) {
       response = this.#refuse(handler, context, request, error)
     }
-    if (!(response instanceof Promise)) return this.#reply(handler, context, request, response)
+    if (!isPromise(response)) return this.#reply(handler, context, request, response)
     return response.then(
       (settled) => this.#reply(handler, context, request, settled),
       (error) =>
@@ -215,7 +216,7 @@ export class RequestDispatcher {
       return withLogEvents(reply, context)
     }
     const response = chain.run(exchange, handle, refuse)
-    return response instanceof Promise ? response.then(finish) : finish(response)
+    return isPromise(response) ? response.then(finish) : finish(response)
   }
 
   /** Responds to the request in `frame` with an error, without handling it. */
@@ -251,7 +252,7 @@ export class RequestDispatcher {
   ): HandlerResponse<unknown> | Promise<HandlerResponse<unknown>> {
     try {
       const response = handler.handle(context, request)
-      if (!(response instanceof Promise)) return response
+      if (!isPromise(response)) return response
       return response.catch((error: unknown) => this.#refuse(handler, context, request, error))
     } catch (error) {
       return this.#refuse(handler, context, request, error)

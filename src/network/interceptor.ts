@@ -1,4 +1,5 @@
 import type { Versions } from '../protocol/codec/index.js'
+import { isPromise } from '../util/is-promise.js'
 import type { Handler, HandlerResponse, RequestContext } from './handler.js'
 
 /** One request on its way through the broker. */
@@ -86,7 +87,7 @@ export class InterceptorChain {
         const response = interceptor.intercept(seen, (changed = request) =>
           from(index + 1, changed),
         )
-        return response instanceof Promise ? response.catch(refuse) : response
+        return isPromise(response) ? response.catch(refuse) : response
       } catch (error) {
         return refuse(error)
       }

@@ -18,6 +18,7 @@ import { describeReason } from '../protocol/rejection.js'
 import type { FetchRequest, FetchResponse } from '../protocol/schema/fetch.js'
 import { RequestBuffer } from '../traffic/request-buffer.js'
 import { changesFetchSession, hasFailure, hasRecords, isRoutine } from '../traffic/routine.js'
+import { isPromise } from '../util/is-promise.js'
 import type { Senders } from './attribution.js'
 import { type HttpSelector, httpMatcher, isHttpSelector } from './http-selector.js'
 import type {
@@ -286,7 +287,7 @@ export class RequestJournal implements Journal, RequestInterceptor {
         return response
       }
       const response = proceed()
-      return response instanceof Promise ? response.then(record) : record(response)
+      return isPromise(response) ? response.then(record) : record(response)
     },
   }
 

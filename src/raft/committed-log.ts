@@ -1,3 +1,4 @@
+import { isPromise } from '../util/is-promise.js'
 import type { Effect } from './core/effects.js'
 import { RaftFault } from './core/follower.js'
 import type { CommittedRun } from './listeners.js'
@@ -37,7 +38,7 @@ export class CommittedLog {
     const recent = this.#recent.get(offset)
     if (recent && recent.endOffset <= highWatermark) return recent
     const bytes = this.log.read(offset, READ_BYTES, highWatermark)
-    return bytes instanceof Promise ? bytes.then((b) => runOf(b, offset)) : runOf(bytes, offset)
+    return isPromise(bytes) ? bytes.then((b) => runOf(b, offset)) : runOf(bytes, offset)
   }
 
   /** Evicts the batches before `offset`, which all listeners have been offered. */

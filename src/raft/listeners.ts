@@ -1,4 +1,5 @@
 import { invariant } from '../util/invariant.js'
+import { isPromise } from '../util/is-promise.js'
 import {
   type CommittedBatch,
   type LeaderAndEpoch,
@@ -151,7 +152,7 @@ class ListenerContext {
       return false
     }
     const run = this.source.read(this.#nextOffset, this.#highWatermark)
-    if (run instanceof Promise) {
+    if (isPromise(run)) {
       this.#await(run)
       return false
     }

@@ -1,4 +1,5 @@
 import { ErrorCode, KafkaError } from '../protocol/errors.js'
+import { isPromise } from '../util/is-promise.js'
 import type { Effect, RequestToken } from './core/effects.js'
 import type { FetchSnapshotResponse, RaftResponse } from './core/messages.js'
 import { entryBatches } from './records.js'
@@ -55,7 +56,7 @@ export class Replies {
       else this.replica.fail(error)
     }
     const bytes = this.log.read(fromOffset, maxBytes, upToOffset)
-    if (bytes instanceof Promise) bytes.then(respond, failed)
+    if (isPromise(bytes)) bytes.then(respond, failed)
     else respond(bytes)
   }
 

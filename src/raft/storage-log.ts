@@ -1,4 +1,5 @@
 import { AppendOrigin, type Log } from '../storage/log/log.js'
+import { isPromise } from '../util/is-promise.js'
 import type { EpochStart } from './core/epoch-history.js'
 import type { Done, RaftLog } from './storage.js'
 
@@ -81,7 +82,7 @@ export class StorageLog implements RaftLog {
 
   read(offset: number, maxBytes: number, upToOffset: number): Buffer | Promise<Buffer> {
     const slice = this.log.read(offset, maxBytes, upToOffset, true)
-    return slice instanceof Promise ? slice.then(copyOf) : copyOf(slice)
+    return isPromise(slice) ? slice.then(copyOf) : copyOf(slice)
   }
 
   sync(done: Done): void {

@@ -23,6 +23,7 @@ import {
   CLUSTER_NAME,
   ResourceType,
 } from '../../security/authorizer.js'
+import { isPromise } from '../../util/is-promise.js'
 import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.js'
 import { CurrentLeaders } from '../current-leader.js'
 import { DelayedFetch } from '../fetch/delayed-fetch.js'
@@ -167,7 +168,7 @@ class Fetch {
       throw new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR, 'Unknown isolation level')
     }
     const data = this.#read(this.#readable, this.#follower)
-    return data instanceof Promise
+    return isPromise(data)
       ? data.then((read) => this.#respondOrWait(read))
       : this.#respondOrWait(data)
   }

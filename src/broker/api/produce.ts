@@ -36,6 +36,7 @@ import type { VerificationGuard } from '../../storage/producer/transaction-verif
 import type { PreparedBatch } from '../../storage/validation/batch-preparation.js'
 import { carriesTransaction, validateRequest } from '../../storage/validation/log-validator.js'
 import { RecordValidationError } from '../../storage/validation/record-validation-error.js'
+import { isPromise } from '../../util/is-promise.js'
 import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.js'
 import { CurrentLeaders, UNKNOWN_LEADER } from '../current-leader.js'
 import { isInternalTopic } from '../internal-topic.js'
@@ -217,9 +218,7 @@ class Produce {
       this.#prepareAll(results)
       return this.#appendAll()
     }
-    return verified instanceof Promise
-      ? verified.then(prepareAndAppend)
-      : prepareAndAppend(verified)
+    return isPromise(verified) ? verified.then(prepareAndAppend) : prepareAndAppend(verified)
   }
 
   /** Returns the response once all submitted batches are complete. */
@@ -272,7 +271,7 @@ class Produce {
       const partitions = all.filter((each) => each !== undefined)
       return verifyProduce({ partitionsToTxn, config, clock: clocks.pacing }, writer, partitions)
     }
-    return found instanceof Promise ? found.then(verify) : verify(found)
+    return isPromise(found) ? found.then(verify) : verify(found)
   }
 
   /** Maps the entries, yielding to the event loop if there are many. */
@@ -298,8 +297,8 @@ class Produce {
 
   /** @returns a promise if it must wait for validation or yield to the event loop */
   #appendAll(appends = this.#appends): Promise<void> | undefined {
-    if (appends instanceof Promise) return appends.then((all) => this.#appendAll(all))
-    if (appends.some((append) => append instanceof Promise)) {
+    if (isPromise(appends)) return appends.then((all) => this.#appendAll(all))
+    if (appends.some(isPromise)) {
       return Promise.all(appends).then((prepared) => this.#appendFrom(prepared, 0))
     }
     return this.#appendFrom(appends as (Append | undefined)[], 0)
@@ -346,7 +345,7 @@ class Produce {
       const { schemaValidator } = this.services
       const hasSchemas = schemaValidator !== undefined && opened.settings.schemaChecks.length > 0
       const batch = hasSchemas ? validateSchemas(schemaValidator, opened, prepared) : prepared
-      if (!(batch instanceof Promise)) return { partition, batch, guard, response }
+      if (!isPromise(batch)) return { partition, batch, guard, response }
       return this.#whenPrepared(batch, { partition, guard, response })
     } catch (error) {
       return this.#fail(response, error, topic, partition)

@@ -6,6 +6,7 @@ import { asKafkaError } from '../../network/unexpected-error.js'
 import { ZERO_UUID } from '../../protocol/codec/index.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import type { CommittedSlice, Log, LogSlice, RegionSlice } from '../../storage/log/log.js'
+import { isPromise } from '../../util/is-promise.js'
 import {
   type FetchIsolation,
   NO_LEADER_EPOCH,
@@ -146,7 +147,7 @@ export class FetchReader {
       const opened = this.#open(request)
       if (opened === undefined) continue
       const { response, slice } = opened
-      if (slice instanceof Promise) return this.#continue(at, response, slice)
+      if (isPromise(slice)) return this.#continue(at, response, slice)
       this.#add(request, response, slice)
     }
     this.limits.reservation.settle(this.#data.bytes)
@@ -234,7 +235,7 @@ export class FetchReader {
     }
     const slice = this.#slice(partition, log, request, response)
     if (recordProgress === undefined) return { response, slice }
-    if (slice instanceof Promise) void slice.then(recordProgress, () => {})
+    if (isPromise(slice)) void slice.then(recordProgress, () => {})
     else recordProgress()
     return { response, slice }
   }
@@ -264,7 +265,7 @@ export class FetchReader {
       }
       return read
     }
-    return slice instanceof Promise ? slice.then(recordPosition) : recordPosition(slice)
+    return isPromise(slice) ? slice.then(recordPosition) : recordPosition(slice)
   }
 
   #readLog(log: Log, offset: number, maxBytes: number, endOffset: number): Slice | Promise<Slice> {

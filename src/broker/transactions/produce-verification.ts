@@ -5,6 +5,7 @@ import type {
 import type { Clock } from '../../env/time/clock.js'
 import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.js'
 import { type RejectionReason, reasonOf } from '../../protocol/rejection.js'
+import { isPromise } from '../../util/is-promise.js'
 import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.js'
 import type { Partition } from '../partition.js'
 import type {
@@ -65,7 +66,7 @@ export function verifyProduce(
   partitions: readonly PartitionToVerify[],
 ): VerifiedPartitions | Promise<VerifiedPartitions> {
   const first = services.partitionsToTxn.verify(writer, partitions)
-  if (!(first instanceof Promise)) return translateErrors(first, writer.operation)
+  if (!isPromise(first)) return translateErrors(first, writer.operation)
   return first
     .then((verified) => retry(services, writer, partitions, verified))
     .then((verified) => translateErrors(verified, writer.operation))

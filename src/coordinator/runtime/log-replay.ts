@@ -14,6 +14,7 @@ import {
 } from '../../protocol/records/index.js'
 import { readIfRetained } from '../../storage/log/log.js'
 import { invariant } from '../../util/invariant.js'
+import { isPromise } from '../../util/is-promise.js'
 import type { Mutex } from '../../util/mutex.js'
 import type { CoordinatorLog } from './coordinator-log.js'
 import { type CoordinatorRecordTypes, decodeCoordinatorRecord } from './record.js'
@@ -71,7 +72,7 @@ export class LogReplay {
     let offset = log.logStartOffset
     while (offset < log.logEndOffset && !this.#cancelled) {
       const read = readIfRetained(log, offset, () => log.read(offset, readBytes))
-      const slice = read instanceof Promise ? await read : read
+      const slice = isPromise(read) ? await read : read
       if (slice === undefined) {
         offset = log.logStartOffset
         continue

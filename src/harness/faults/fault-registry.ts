@@ -8,6 +8,7 @@ import type { Versions } from '../../protocol/codec/index.js'
 import { type ErrorName, KafkaError } from '../../protocol/errors.js'
 import type { NameSelector } from '../../protocol/name-matcher.js'
 import { isBrokerClientId } from '../../traffic/capture/inter-broker.js'
+import { isPromise } from '../../util/is-promise.js'
 import type { UsageChecks } from '../checks/usage-checks.js'
 import { ActiveFault, describeFault } from './active-fault.js'
 import { checkFaultSpec, kindRules } from './check-spec.js'
@@ -300,7 +301,7 @@ export class FaultRegistry implements Faults, RequestInterceptor {
   ): HandlerResponse<unknown> | Promise<HandlerResponse<unknown>> {
     const lastId = this.#lastId
     const response = this.#run(this.#requestFaults, 0, exchange, proceed, control)
-    if (!(response instanceof Promise)) return response
+    if (!isPromise(response)) return response
     return response.then((fetched) => {
       const since = this.#requestFaults.filter(
         ({ fault }) => fault.id > lastId && fault.spec.kind === 'corrupt',

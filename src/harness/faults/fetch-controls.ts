@@ -1,5 +1,6 @@
 import type { FetchControl, HandlerResponse, Peer } from '../../network/handler.js'
 import type { Exchange } from '../../network/interceptor.js'
+import { isPromise } from '../../util/is-promise.js'
 import type { ActiveFault } from './active-fault.js'
 import type { RequestMatcher } from './request-matcher.js'
 
@@ -53,7 +54,7 @@ export class FetchControls {
       else this.#apply(control, delay)
     }
     const response = proceed(control)
-    if (!(response instanceof Promise)) return response
+    if (!isPromise(response)) return response
     this.inFlight.set(control, exchange)
     return response.finally(() => this.inFlight.delete(control))
   }

@@ -1,6 +1,7 @@
 import type { HandlerResponse } from '../../network/handler.js'
 import type { Exchange, Proceed, RequestInterceptor } from '../../network/interceptor.js'
 import { ApiKey } from '../../protocol/api-keys.js'
+import { isPromise } from '../../util/is-promise.js'
 
 /** Requests that can wait indefinitely for other members or for records. */
 const LONG_POLLS: ReadonlySet<number> = new Set([
@@ -63,7 +64,7 @@ export class RequestGate implements RequestInterceptor {
     proceed: Proceed,
   ): HandlerResponse<unknown> | Promise<HandlerResponse<unknown>> {
     const response = proceed()
-    if (!(response instanceof Promise) || LONG_POLLS.has(apiKey)) return response
+    if (!isPromise(response) || LONG_POLLS.has(apiKey)) return response
     return this.#counted(response)
   }
 

@@ -8,6 +8,7 @@ import {
 } from '../../network/handler.js'
 import type { Exchange, Proceed, RequestInterceptor } from '../../network/interceptor.js'
 import { ApiKey } from '../../protocol/api-keys.js'
+import { isPromise } from '../../util/is-promise.js'
 
 /** The response fields that hold broker addresses. An empty name stands for the response itself. */
 const ADDRESS_FIELDS: Readonly<Partial<Record<number, readonly string[]>>> = {
@@ -44,7 +45,7 @@ export class AdvertisedAddress implements RequestInterceptor {
     const address = places && this.#addressFor(context)
     if (address === undefined) return proceed()
     const response = proceed()
-    return response instanceof Promise
+    return isPromise(response)
       ? response.then((settled) => this.#changed(settled, places!, address))
       : this.#changed(response, places!, address)
   }

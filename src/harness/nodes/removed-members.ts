@@ -9,6 +9,7 @@ import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import type { ConsumerGroupHeartbeatResponse } from '../../protocol/schema/consumer-group-heartbeat.js'
 import type { FetchRequest } from '../../protocol/schema/fetch.js'
 import type { LeaveGroupRequest } from '../../protocol/schema/leave-group.js'
+import { isPromise } from '../../util/is-promise.js'
 import { ControlledFetch, type FetchControls } from '../faults/fetch-controls.js'
 import {
   type Absence,
@@ -244,7 +245,7 @@ export class RemovedMembers implements RequestInterceptor {
       return response
     }
     const result = proceed()
-    return result instanceof Promise ? result.then(complete) : complete(result)
+    return isPromise(result) ? result.then(complete) : complete(result)
   }
 
   #joined(exchange: Exchange, member: Absentee | undefined): void {

@@ -4,6 +4,7 @@ import { type RecordHeader, readHeaders } from '../../protocol/records/record.js
 import { RecordCursor, type RecordOutline } from '../../protocol/records/record-scan.js'
 import { VarintReader } from '../../protocol/records/varint.js'
 import { excerpt } from '../../util/format.js'
+import { isPromise } from '../../util/is-promise.js'
 import { type EncodedData, encodedData, HEADERS, prefixedId } from '../decoding/framing.js'
 import type { Formats } from '../formats.js'
 import type { SubjectSchema } from '../model.js'
@@ -105,7 +106,7 @@ export class BatchCheck {
       return undefined
     }
     const found = subjects.find(state, topic, scan.check, data)
-    if (found instanceof Promise) return found.then((each) => this.#applyLookup(scan, data, each))
+    if (isPromise(found)) return found.then((each) => this.#applyLookup(scan, data, each))
     this.#applyLookup(scan, data, found)
     return undefined
   }

@@ -9,6 +9,7 @@ import type { MeasuredRequest, RequestQuotas } from '../../network/quotas.js'
 import { ApiKey } from '../../protocol/api-keys.js'
 import { fetchingReplica } from '../../protocol/fetch-replica.js'
 import type { FetchRequest } from '../../protocol/schema/fetch.js'
+import { isPromise } from '../../util/is-promise.js'
 import { ClientLimits } from './client-limits.js'
 import { ConnectionQuota } from './connection-quota.js'
 import { MutationQuota } from './mutation-quota.js'
@@ -71,7 +72,7 @@ export class ClientQuotas implements RequestQuotas {
     if (context.apiKey === ApiKey.Fetch) context.fetchQuota = usage
     const response = handle()
     usage.handled()
-    if (!(response instanceof Promise)) {
+    if (!isPromise(response)) {
       usage.settle()
       return response
     }

@@ -2,6 +2,7 @@ import { DiskError } from '../../env/disk/disk.js'
 import { runInSlices } from '../../env/time/scheduler.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import type { RecordRegion } from '../../protocol/records/record-region.js'
+import { isPromise } from '../../util/is-promise.js'
 import { readRegion } from '../segment/region-reader.js'
 import type { LogSegment } from '../segment/segment.js'
 import { readSegment } from '../segment/segment-reader.js'
@@ -128,7 +129,7 @@ export class LogReader {
         minOneBatch,
         isOld: segment !== this.#segments.active,
       })
-      if (slice instanceof Promise) return this.#awaitSegment(segment, slice, read)
+      if (isPromise(slice)) return this.#awaitSegment(segment, slice, read)
       if (slice !== undefined) return this.#complete(slice, read)
     }
   }

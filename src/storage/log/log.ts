@@ -1,5 +1,6 @@
 import type { KafkaError } from '../../protocol/errors.js'
 import type { RecordRegion } from '../../protocol/records/record-region.js'
+import { isPromise } from '../../util/is-promise.js'
 import type { AbortedTxn } from '../index/transaction-index.js'
 import type { TransactionalBatch, VerificationGuard } from '../producer/transaction-verification.js'
 import type { LogConfig } from './log-config.js'
@@ -342,7 +343,7 @@ export function readIfRetained(
 ): LogSlice | undefined | Promise<LogSlice | undefined> {
   if (offset < log.logStartOffset) return undefined
   const slice = read()
-  if (!(slice instanceof Promise)) return slice
+  if (!isPromise(slice)) return slice
   return slice.catch((error: unknown) => {
     if (offset < log.logStartOffset) return undefined
     throw error

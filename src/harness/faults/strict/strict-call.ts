@@ -2,6 +2,7 @@ import type { MetadataImage } from '../../../metadata/image.js'
 import type { Exchange, Proceed } from '../../../network/interceptor.js'
 import type { LocalBroker } from '../../../observe/local-broker.js'
 import { type ErrorCode, KafkaError } from '../../../protocol/errors.js'
+import { isPromise } from '../../../util/is-promise.js'
 
 export type Result = ReturnType<Proceed>
 
@@ -35,7 +36,7 @@ export function mapResponse<Response>(
   result: Result,
   map: (response: Response) => unknown,
 ): Result {
-  if (result instanceof Promise) return result.then((settled) => mapResponse(settled, map))
+  if (isPromise(result)) return result.then((settled) => mapResponse(settled, map))
   return typeof result === 'symbol' ? result : map(result as Response)
 }
 
