@@ -2,9 +2,15 @@ import type { RequestJournal } from '../../observe/journal.js'
 import type { Journal, JournalEntry, JournalFilter } from '../../observe/journal-entry.js'
 import { IncompleteResultError } from '../checks/incomplete-result-error.js'
 import type { UsageChecks } from '../checks/usage-checks.js'
+import { isolateCallback } from '../checks/user-callback.js'
+
+type Listener = (entry: JournalEntry) => void
 
 /** The journal of the test API, which reports misspelt filters and evicted entries. */
 export class TestJournal implements Journal {
+  /** One wrapper per listener, so that a listener that is added twice is called once. */
+  readonly #isolated = new WeakMap<Listener, Listener>()
+
   constructor(
     private readonly journal: RequestJournal,
     private readonly checks: UsageChecks,
@@ -32,7 +38,13 @@ export class TestJournal implements Journal {
     this.journal.clear()
   }
 
-  listen(listener: (entry: JournalEntry) => void): () => void {
-    return this.journal.listen(listener)
+  listen(listener: Listener): () => void {
+    const isolated = this.#isolated.get(listener) ?? isolateCallback(listener)
+    this.#isolated.set(listener, isolated)
+    const remove = this.journal.listen(isolated)
+    return () => {
+      this.#isolated.delete(listener)
+      remove()
+    }
   }
 }

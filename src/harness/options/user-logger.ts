@@ -6,6 +6,7 @@ import {
   warnProcess,
 } from '../../env/logger.js'
 import { isError } from '../../util/realms.js'
+import { isolateCallback } from '../checks/user-callback.js'
 
 /** Beyond this number of distinct warnings, earlier ones may be repeated. */
 const MAX_REMEMBERED_WARNINGS = 1000
@@ -26,8 +27,20 @@ export function loggerOf(given: Logger | undefined): Logger {
   const missing = LEVELS.find((level) => typeof given?.[level] !== 'function')
   if (missing !== undefined) throw new TypeError(`logger.${missing} must be a function`)
   if (given instanceof AdjustableLogger) return given
+  const write = (level: Level): Logger[Level] =>
+    isolateCallback(
+      isWinston(given)
+        ? winstonWriter(given, level)
+        : (fields, message) => given[level](fields, message),
+    )
+  const isolated: Logger = {
+    debug: write('debug'),
+    info: write('info'),
+    warn: write('warn'),
+    error: write('error'),
+  }
   // The caller's logger receives every message, and applies its own level.
-  return new AdjustableLogger(isWinston(given) ? ofWinston(given) : given, { level: 'DEBUG' })
+  return new AdjustableLogger(isolated, { level: 'DEBUG' })
 }
 
 /**
@@ -53,17 +66,9 @@ function isWinston(given: object): given is WinstonLogger {
   return 'transports' in given && 'format' in given
 }
 
-function ofWinston(winston: WinstonLogger): Logger {
-  const write =
-    (level: Level): Logger[Level] =>
-    ({ err, ...fields }, message) => {
-      const failure = isError(err) ? { message: err.message, stack: err.stack } : {}
-      winston[level](message, { ...fields, ...failure })
-    }
-  return {
-    debug: write('debug'),
-    info: write('info'),
-    warn: write('warn'),
-    error: write('error'),
+function winstonWriter(winston: WinstonLogger, level: Level): Logger[Level] {
+  return ({ err, ...fields }, message) => {
+    const failure = isError(err) ? { message: err.message, stack: err.stack } : {}
+    winston[level](message, { ...fields, ...failure })
   }
 }
