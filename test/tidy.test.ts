@@ -254,7 +254,7 @@ t.test('only signals.ts handles signals', async (t) => {
 t.test('timers come from machine-time.ts, which bypasses fake timers', async (t) => {
   const call = /(?<![.\w])(?:(?:set|clear)(?:Timeout|Interval|Immediate)|queueMicrotask)(?=\()/g
   const violations = sources.flatMap((file) => {
-    if (WEB_PAGES.test(file)) return []
+    if (WEB_PAGES.test(file) || file === 'src/env/time/machine-time.ts') return []
     const imported = /import \{([^}]*)\} from '[^']*machine-time\.js'/.exec(code.get(file)!)?.[1]
     const called = stripLiterals(code.get(file)!).match(call) ?? []
     return called.filter((name) => !imported?.includes(name)).map((name) => `${file}: ${name}`)

@@ -23,8 +23,13 @@ export const createHmac: (algorithm: string, key: Data) => Hash = crypto.createH
 export const pbkdf2: Pbkdf2<Promise<Buffer>> = promisify(crypto.pbkdf2)
 export const pbkdf2Sync: Pbkdf2<Buffer> = crypto.pbkdf2Sync
 export const timingSafeEqual: (a: Uint8Array, b: Uint8Array) => boolean = crypto.timingSafeEqual
-export const randomBytes: (length: number) => Buffer = crypto.randomBytes
-export const randomInt: (bound: number) => number = crypto.randomInt
+
+/**
+ * Returns secure random bytes. Tests stub Node's `random…` functions with constants, which would give all topics
+ * one id. An HMAC key comes from the same generator.
+ */
+export const randomBytes = (length: number): Buffer =>
+  length === 0 ? Buffer.alloc(0) : crypto.generateKeySync('hmac', { length: 8 * length }).export()
 
 /** Hashes one buffer. On Node 20.12 and later, this is faster than {@link createHash}. */
 export const digestOf = (algorithm: string, data: Buffer): Buffer =>

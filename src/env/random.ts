@@ -1,4 +1,4 @@
-import { randomBytes, randomInt } from './crypto.js'
+import { randomBytes } from './crypto.js'
 
 /** A source of randomness. It is injected so that a simulation can repeat a run from its seed. */
 export interface Random {
@@ -7,6 +7,14 @@ export interface Random {
   /** Returns a number with 0 ≤ x < 1. */
   fraction(): number
   bytes(length: number): Buffer
+}
+
+/** With 64 bits for a bound below 2^48, the bias of the remainder is negligible. */
+function randomInt(bound: number): number {
+  if (!Number.isInteger(bound) || bound < 1 || bound >= 2 ** 48) {
+    throw new RangeError(`The bound of a random integer must be from 1 to 2^48 - 1, got ${bound}`)
+  }
+  return Number(randomBytes(8).readBigUInt64BE() % BigInt(bound))
 }
 
 /** The operating system's cryptographically secure generator. */

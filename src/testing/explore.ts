@@ -1,4 +1,6 @@
 import { loadConsole } from '../console/load-console.js'
+import { useRealTimers } from '../env/time/machine-time.js'
+import { requireTicks } from '../env/time/require-ticks.js'
 import type { Exploration, ExploreOptions } from '../explore/exploration.js'
 
 /**
@@ -11,6 +13,8 @@ import type { Exploration, ExploreOptions } from '../explore/exploration.js'
  * @throws TypeError or KafkaError if an option or the seed is invalid
  */
 export async function explore(options: ExploreOptions): Promise<Exploration> {
+  useRealTimers()
+  await requireTicks()
   const { runExploration } = await import('../explore/explorer.js')
   return runExploration(options, loadConsole)
 }

@@ -1,4 +1,6 @@
 import { loadConsole } from '../console/load-console.js'
+import { useRealTimers } from '../env/time/machine-time.js'
+import { requireTicks } from '../env/time/require-ticks.js'
 import { StallWatch } from '../env/time/stall-watch.js'
 import { joinExploration } from '../explore/trial/join.js'
 import type { RunningBroker } from '../harness/api/running-broker.js'
@@ -60,9 +62,11 @@ function warnAboutOptions(options: ClusterOptions): void {
 async function startInProcess<T extends TestBroker | TestCluster>(
   start: () => Promise<T>,
 ): Promise<T> {
+  useRealTimers()
   // Jest's --detectOpenHandles can trace a handle to the test only if it is created before the first await.
   const stalls = new StallWatch()
   try {
+    await requireTicks()
     const brokers = await start()
     brokers.watchStalls(stalls)
     brokers.isolated.onStart = joinExploration

@@ -53,6 +53,3 @@ export const randomBytes: typeof Node.randomBytes = (length) => {
   }
   return bytes
 }
-
-export const randomInt: typeof Node.randomInt = (bound) =>
-  Number(crypto.getRandomValues(new BigUint64Array(1))[0]! % BigInt(bound))
