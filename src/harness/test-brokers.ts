@@ -26,6 +26,7 @@ import { NotRunningError } from '../observe/local-broker.js'
 import { KafkaError } from '../protocol/errors.js'
 import { objectAt } from '../record-io/values/record-seed.js'
 import type { RegistryServer } from '../schema-registry/http/registry-server.js'
+import { Mutex } from '../util/mutex.js'
 import { BrokerContent, type RestoreResult } from './api/broker-content.js'
 import { type ClientOptions, clientOptions } from './api/client-options.js'
 import { ConditionWaiter } from './api/condition-waiter.js'
@@ -108,6 +109,8 @@ export abstract class TestBrokers implements RunningBrokers {
   protected readonly reporter: TestReporter
   readonly #warnings: TestWarnings
   readonly #scopes: TestScopes
+  readonly #seeding = new Mutex()
+  #onWarm = (): void => {}
   #hasServedCommand = false
   #server: ControlServer | undefined
   protected registry: RegistryServer | undefined
@@ -262,6 +265,7 @@ export abstract class TestBrokers implements RunningBrokers {
     return new TestTopic(name, {
       instruments: this.#parts.instruments,
       schemas: schemas ?? {},
+      earlierSeeds: () => this.#seeding.run(async () => {}),
       onProduce: () => this.content.records.inputTopics.add(name),
       onRead: () => this.#warnings.noteRead(name),
       seededSchemas: () => this.content.baseline.schemas.get(name),
@@ -374,12 +378,12 @@ export abstract class TestBrokers implements RunningBrokers {
   }
 
   async seed(seed: Seed | string): Promise<void> {
-    await this.content.seed(await loadSeed(seed))
+    await this.#seeding.run(async () => this.content.seed(await loadSeed(seed)))
   }
 
   /** Like {@link seed}, for a seed that `loadSeed` has returned. */
   async applySeed(seed: Seed): Promise<void> {
-    await this.content.seed(seed)
+    await this.#seeding.run(() => this.content.seed(seed))
   }
 
   async reset(options: ResetOptions = {}): Promise<void> {
@@ -612,7 +616,7 @@ export abstract class TestBrokers implements RunningBrokers {
       ...this.controls,
       broker: this,
       content: {
-        seed: (seed) => this.content.seed(seed),
+        seed: (seed) => this.#seeding.run(() => this.content.seed(seed)),
         reset: (options) => this.#resetAndWarn(options),
         undo: () => this.content.undo(),
         restore: (snapshot) => this.content.restore(snapshot),

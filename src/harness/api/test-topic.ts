@@ -26,6 +26,8 @@ export interface TestTopicOptions {
   }
   /** The caller's schemas, which override those of the seeds. */
   readonly schemas: TopicSchemas
+  /** Resolves when the seeds in progress have ended. They may specify the topic's partitions and schemas. */
+  readonly earlierSeeds: () => Promise<void>
   readonly onProduce: () => void
   readonly onRead: () => void
   readonly seededSchemas: () => TopicSchemas | undefined
@@ -97,7 +99,8 @@ export class TestTopic extends InspectedTopic implements TestedTopic {
   async produceAll(records: readonly (RecordSeed | string)[]): Promise<void> {
     const seeds = records.map((each) => (typeof each === 'string' ? { value: each } : each))
     for (const [i, seed] of seeds.entries()) checkRecord(`records[${i}]`, seed)
-    const { usable, nowMs } = this.options
+    const { usable, nowMs, earlierSeeds } = this.options
+    await earlierSeeds()
     const { config } = usable().services
     if (!this.exists() && !config.current.get('auto.create.topics.enable')) {
       throw new KafkaError(
@@ -114,10 +117,9 @@ export class TestTopic extends InspectedTopic implements TestedTopic {
       registry,
       // A single record cannot be written in part.
       skipsValidation: records.length === 1,
+      usesDefaultPartitions: true,
     })
-    // Unlike a seed, a producer does not get more partitions by naming them.
-    const created = this.exists() ? {} : { partitions: config.current.get('num.partitions') }
-    await loader.apply({ topics: { [this.name]: { ...created, records: serialized } } })
+    await loader.apply({ topics: { [this.name]: { records: serialized } } })
     this.options.onProduce()
   }
 
