@@ -13,6 +13,7 @@ import type { Brokers } from '../client/brokers.js'
 import { OFFSETS_TOPIC } from '../coordinator/group/offsets-topic.js'
 import { TRANSACTION_STATE_TOPIC } from '../coordinator/transaction/transaction-config.js'
 import type { HttpHandler } from '../env/net/http.js'
+import { callWithin } from '../env/time/call-within.js'
 import type { Clock } from '../env/time/clock.js'
 import type { StallWatch } from '../env/time/stall-watch.js'
 import type { MetadataImage } from '../metadata/image.js'
@@ -73,6 +74,9 @@ import { loadSeed } from './seed/seed-file.js'
 import type { BrokerSnapshot } from './snapshot/snapshot.js'
 
 const INTERNAL_TOPIC = /^__(consumer_offsets|transaction_state|share_group_state)$/
+
+/** Time after a start by which a test has run its usual code, and V8 has not yet discarded any, in ms. */
+const WARM_UP_MS = 2000
 
 type ResetResult = RestoreResult & { readonly warnings: Warnings }
 
@@ -436,6 +440,11 @@ export abstract class TestBrokers implements RunningBrokers {
     this.reporter.stalls = stalls
   }
 
+  /** Calls `listener` once, when the brokers have closed or have run for {@link WARM_UP_MS}. */
+  whenWarm(listener: () => void): void {
+    this.#onWarm = callWithin(WARM_UP_MS, listener)
+  }
+
   async undoReset(): Promise<void> {
     await this.content.undo()
   }
@@ -559,6 +568,7 @@ export abstract class TestBrokers implements RunningBrokers {
     // Wait for a restart in progress, so that whatever it starts is stopped below.
     await this.#restarting?.catch(() => {})
     await this.#parts.stop()
+    this.#onWarm()
   }
 
   protected get metadata(): MetadataImage {

@@ -28,7 +28,11 @@ export interface ChunkManifest {
   readonly chunks: Readonly<Record<string, () => ChunkFactory>>
 }
 
-type Start = (options?: object) => Promise<object>
+interface StartedBrokers {
+  whenWarm(listener: () => void): void
+}
+
+type Start = (options?: object) => Promise<StartedBrokers>
 type Library = Record<'startBroker' | 'startCluster', Start>
 
 /** Whether a test runner such as Jest has loaded this module into its own `vm` context. */
@@ -124,7 +128,7 @@ class ChunkLoader {
 }
 
 /**
- * Loads the packaged library. The compile cache is written after the first start, when no client is waiting yet.
+ * Loads the packaged library. The compile cache is written once, when it has the code of a test as well as of a start.
  * An exit handler would not run, because test runners kill their workers.
  *
  * @param base the path or URL of the package's entry point
@@ -132,8 +136,8 @@ class ChunkLoader {
 export function loadLibrary(manifest: ChunkManifest, base: string): Library {
   const loader = new ChunkLoader(manifest, base)
   const library = loader.require(manifest.entry) as Library
-  const afterStart = (brokers: object): object => {
-    loader.saveCompileCache()
+  const afterStart = (brokers: StartedBrokers): StartedBrokers => {
+    brokers.whenWarm(() => loader.saveCompileCache())
     return brokers
   }
   return {

@@ -1,0 +1,14 @@
+import { clearTimeout, setTimeout } from './machine-time.js'
+
+/** Calls `task` once: when the returned function is called, or after the delay. The timer lets the process exit. */
+export function callWithin(delayMs: number, task: () => void): () => void {
+  let isCalled = false
+  const call = (): void => {
+    if (isCalled) return
+    isCalled = true
+    clearTimeout(timer)
+    task()
+  }
+  const timer = setTimeout(call, delayMs).unref()
+  return call
+}
