@@ -1,6 +1,6 @@
 import type { Annotation, AnnotationType } from '../../protocol/annotate/annotation.js'
 import { annotateRequest, annotateResponse } from '../../protocol/annotate/frame.js'
-import { type Api, apis } from '../../protocol/apis.js'
+import type { Api } from '../../protocol/apis.js'
 import { type AnyMessage, includes } from '../../protocol/codec/index.js'
 import { hasVersion } from '../../protocol/codec/message.js'
 import { METADATA_TOPIC, METADATA_TOPIC_ID } from '../../protocol/metadata-topic.js'
@@ -25,23 +25,33 @@ const UNREAD: ReadonlySet<AnnotationType> = new Set(['malformed', 'omitted', 'le
 const FETCHED_TOPIC_AT = 16
 const METADATA_ID = Buffer.from(METADATA_TOPIC_ID, 'base64url')
 
-/** Secret finders for the messages that can contain secrets. A finder returns undefined if a frame has none. */
-const finders = new Map<AnyMessage, (frame: Buffer) => IsSecret | undefined>()
-for (const { request, response } of apis.values()) {
-  for (const message of [request, response]) {
-    const { name } = message
-    const other = OTHER_SECRETS[name]
-    if (name === 'FetchResponse') finders.set(message, metadataRecords)
-    else if (other !== undefined) finders.set(message, () => secretAt(other))
-    else if (mayHoldCredentials(message)) {
-      finders.set(message, () => secretsOf(name))
-    }
+/** Returns the detector for a frame's secrets, or undefined if it has none. */
+type SecretFinder = (frame: Buffer) => IsSecret | undefined
+
+/** Filled on first use, because searching all schemas would delay the start. */
+const finders = new Map<AnyMessage, SecretFinder>()
+
+function findSecrets(message: AnyMessage, frame: Buffer): IsSecret | undefined {
+  let finder = finders.get(message)
+  if (finder === undefined) {
+    finder = createFinder(message)
+    finders.set(message, finder)
   }
+  return finder(frame)
+}
+
+function createFinder(message: AnyMessage): SecretFinder {
+  const { name } = message
+  const other = OTHER_SECRETS[name]
+  if (name === 'FetchResponse') return metadataRecords
+  if (other !== undefined) return () => secretAt(other)
+  if (mayHoldCredentials(message)) return () => secretsOf(name)
+  return () => undefined
 }
 
 /** Returns whether redaction may change a frame. */
 export const isRedactable = (message: AnyMessage, frame: Buffer): boolean =>
-  finders.get(message)?.(frame) !== undefined
+  findSecrets(message, frame) !== undefined
 
 const secretAt =
   (secretPath: string): IsSecret =>
@@ -60,14 +70,14 @@ function metadataRecords(frame: Buffer): IsSecret | undefined {
 
 /** Redacts a request's secrets in place. Lengths are preserved, so it can still be decoded. */
 export function redactRequest(frame: Buffer, { request }: Api, version: number): void {
-  const isSecret = finders.get(request)?.(frame)
+  const isSecret = findSecrets(request, frame)
   if (isSecret === undefined) return
   redact(frame, annotateRequest(frame).annotations, isSecret, includes(request.flexible, version))
 }
 
 /** Redacts a response's secrets, like {@link redactRequest}. */
 export function redactResponse(frame: Buffer, api: Api, version: number): void {
-  const isSecret = finders.get(api.response)?.(frame)
+  const isSecret = findSecrets(api.response, frame)
   if (isSecret === undefined) return
   const { annotations } = annotateResponse(frame, api, version)
   redact(frame, annotations, isSecret, includes(api.response.flexible, version))
