@@ -617,7 +617,6 @@ export abstract class TestBrokers implements RunningBrokers {
   /** Creates the HTTP handler of the control API and, with `loadConsole`, the console. */
   async controlHandler(loadConsole?: ConsoleLoader): Promise<HttpHandler> {
     const { controlHandler } = await import('./control/control-handler.js')
-    const createConsole = await loadConsole?.()
     const parts = this.#parts
     const { instruments } = parts
     const running = () => parts.usable
@@ -650,7 +649,7 @@ export abstract class TestBrokers implements RunningBrokers {
       nowMs: () => this.#nowMs,
       logger: instruments.logger,
     }
-    return controlHandler(context, createConsole, () => {
+    return controlHandler(context, loadConsole, () => {
       this.#hasServedCommand = true
     })
   }

@@ -1,5 +1,7 @@
 import type { HttpHandler, HttpHead } from '../env/net/http.js'
 
+export type MountedHandler = Pick<HttpHandler, 'admit' | 'respond'>
+
 /**
  * Combines several handlers on one server.
  *
@@ -7,10 +9,10 @@ import type { HttpHandler, HttpHead } from '../env/net/http.js'
  * @param rest handles all other paths, and requests that cannot be parsed
  */
 export function mountHandlers(
-  handlers: readonly (readonly [path: string, HttpHandler])[],
+  handlers: readonly (readonly [path: string, MountedHandler])[],
   rest: HttpHandler,
 ): HttpHandler {
-  const handlerOf = ({ target }: HttpHead): HttpHandler => {
+  const handlerOf = ({ target }: HttpHead): MountedHandler => {
     const [requestPath = ''] = target.split('?', 1)
     return (
       handlers.find(([path]) => requestPath === path || requestPath.startsWith(`${path}/`))?.[1] ??

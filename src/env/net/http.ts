@@ -39,7 +39,7 @@ export interface HttpHandler {
    *
    * @returns a response to reject the request with, if any
    */
-  admit(head: HttpHead): HttpResponse | undefined
+  admit(head: HttpHead): HttpResponse | undefined | Promise<HttpResponse | undefined>
   /** @returns undefined to close the connection without a response */
   respond(request: HttpRequest): Promise<HttpResponse | undefined>
   /** Builds the response to a request that is malformed or exceeds a limit. */

@@ -1,6 +1,7 @@
 import type { IncomingMessage, Server, ServerResponse } from 'node:http'
 import { type AddressInfo, createServer, type Socket, type Server as TcpServer } from 'node:net'
 import type { TLSSocket } from 'node:tls'
+import { isPromise } from '../../util/is-promise.js'
 import { RUNTIME } from '../process/runtime.js'
 import { yieldToEventLoop } from '../time/scheduler.js'
 import type {
@@ -119,9 +120,6 @@ class AddressServer {
     // The 'close' event handles connection failures.
     request.on('error', () => {})
     response.on('error', () => {})
-    const deadline = this.#deadlines.get(request.socket)
-    let isReceived = false
-    if (deadline !== undefined) response.once('close', () => deadline.responded(isReceived))
     const head = {
       method: request.method ?? '',
       target: request.url ?? '',
@@ -131,6 +129,27 @@ class AddressServer {
     const { inFlight, handler, limits } = this
     const isFull = inFlight.requests >= limits.maxRequests || inFlight.bytes >= limits.maxHeldBytes
     const refused = isFull ? handler.refuse('tooMany') : handler.admit(head)
+    if (!isPromise(refused)) {
+      this.#afterAdmission(request, response, head, refused)
+      return
+    }
+    inFlight.requests++
+    void refused.then((settled) => {
+      inFlight.requests--
+      if (!request.socket.destroyed) this.#afterAdmission(request, response, head, settled)
+    })
+  }
+
+  #afterAdmission(
+    request: IncomingMessage,
+    response: ServerResponse,
+    head: HttpHead,
+    refused: HttpResponse | undefined,
+  ): void {
+    const { handler, limits } = this
+    const deadline = this.#deadlines.get(request.socket)
+    let isReceived = false
+    if (deadline !== undefined) response.once('close', () => deadline.responded(isReceived))
     // Node discards the body before it reads the connection's next request.
     if (refused !== undefined) {
       send(response, refused)

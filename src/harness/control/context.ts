@@ -91,5 +91,5 @@ export type ConsoleFactory = (
   toHttpError: (error: unknown) => HttpError | undefined,
 ) => HttpHandler
 
-/** Loads the console on the first HTTP request. The entry points inject it. */
+/** Loads the console on its first HTTP request. The entry points inject it. */
 export type ConsoleLoader = () => Promise<ConsoleFactory>

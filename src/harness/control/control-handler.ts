@@ -1,18 +1,20 @@
-import type { HttpHandler, HttpHead } from '../../env/net/http.js'
+import type { HttpHandler, HttpHead, HttpResponse } from '../../env/net/http.js'
 import { HttpError } from '../../http/http-error.js'
-import { mountHandlers } from '../../http/mounted.js'
+import { lazyHandler } from '../../http/lazy-handler.js'
+import { type MountedHandler, mountHandlers } from '../../http/mounted.js'
 import { type ApiInfo, openApi } from '../../http/open-api.js'
 import { type Route, route } from '../../http/route.js'
 import { Router } from '../../http/router.js'
 import { anyObject } from '../../http/schema.js'
 import { BrokerFailedError, NotRunningError } from '../../observe/local-broker.js'
 import { RegistryError } from '../../schema-registry/registry-error.js'
+import { isPromise } from '../../util/is-promise.js'
 import { Mutex } from '../../util/mutex.js'
 import { IsolationError } from '../api/isolated-brokers.js'
 import { OverlappingTestsError } from '../api/test-scopes.js'
 import { SkippedRecordsError, TestWarningsError } from '../checks/errors.js'
 import { IncompleteResultError } from '../checks/incomplete-result-error.js'
-import type { ConsoleFactory, ControlContext } from './context.js'
+import type { ConsoleLoader, ControlContext } from './context.js'
 import { API_HEADER, API_VERSION, COMMAND_USER_AGENT, CONSOLE_PATH } from './endpoint.js'
 import { brokerRoutes } from './routes/broker.js'
 import { clusterRoutes } from './routes/cluster.js'
@@ -33,12 +35,12 @@ const ABOUT: ApiInfo = {
 }
 
 /**
- * Creates the HTTP handler of the control API and, with `createConsole`, the console.
+ * Creates the HTTP handler of the control API and, with `loadConsole`, the console.
  * @param onCommand called for each request of samsa's own commands
  */
 export function controlHandler(
   context: ControlContext,
-  createConsole?: ConsoleFactory,
+  loadConsole?: ConsoleLoader,
   onCommand?: () => void,
 ): HttpHandler {
   const router = new Router({
@@ -51,7 +53,7 @@ export function controlHandler(
   const recorded = after(() => context.record(), router)
   const all = mountHandlers(
     [
-      ...(createConsole ? [[CONSOLE_PATH, createConsole(context, failureOf)] as const] : []),
+      ...(loadConsole ? [[CONSOLE_PATH, lazyConsole(context, loadConsole)] as const] : []),
       ['/journal', recorded],
       ['/wait', recorded],
     ],
@@ -63,12 +65,21 @@ export function controlHandler(
   }, all)
 }
 
+const lazyConsole = (context: ControlContext, loadConsole: ConsoleLoader): MountedHandler =>
+  lazyHandler(
+    async () => (await loadConsole())(context, failureOf),
+    (error) => context.logger.error({ err: error }, 'Failed to load the console'),
+  )
+
 /** Calls `prepare` for each request that `handler` admits, so a favicon request changes nothing. */
 const after = (prepare: (head: HttpHead) => void, handler: HttpHandler): HttpHandler => ({
   admit: (head) => {
+    const finish = (refusal: HttpResponse | undefined): HttpResponse | undefined => {
+      if (refusal === undefined) prepare(head)
+      return refusal
+    }
     const refusal = handler.admit(head)
-    if (refusal === undefined) prepare(head)
-    return refusal
+    return isPromise(refusal) ? refusal.then(finish) : finish(refusal)
   },
   respond: (request) => handler.respond(request),
   refuse: (...refusal) => handler.refuse(...refusal),

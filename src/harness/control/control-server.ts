@@ -154,7 +154,7 @@ async function guarded(
       (path) => controlPort !== undefined && !isConsolePath(path),
     )
   } catch (error) {
-    logger.error({ err: error }, 'Failed to load the control API and the console')
+    logger.error({ err: error }, 'Failed to load the control API')
     throw error
   }
 }

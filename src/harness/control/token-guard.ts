@@ -36,7 +36,7 @@ export class TokenGuard implements HttpHandler {
     private readonly api?: ApiToken,
   ) {}
 
-  admit(head: HttpHead): HttpResponse | undefined {
+  admit(head: HttpHead): ReturnType<HttpHandler['admit']> {
     const [path = '', query = ''] = head.target.split('?', 2)
     if (this.isFree(path) || this.#isKnown(head)) return this.inside.admit(head)
     if (this.api !== undefined && !`${path}/`.startsWith(PAGE)) return this.api.refusal

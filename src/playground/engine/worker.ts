@@ -60,7 +60,7 @@ async function respond({ id, method, target, headers, body }: ConsoleRequest): P
     body: Buffer.from(body),
     onAbandoned: (listener: () => void) => listeners.push(listener),
   }
-  const response = handler.admit(request) ?? (await handler.respond(request))
+  const response = (await handler.admit(request)) ?? (await handler.respond(request))
   const { status = 502, body: content = '' } = response ?? {}
   self.postMessage({
     response: { id, status, body: typeof content === 'string' ? content : new Uint8Array(content) },

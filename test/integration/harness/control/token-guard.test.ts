@@ -11,7 +11,12 @@ const guard = new TokenGuard(inside, TOKEN, (path) => path === '/health')
 const client = { address: '127.0.0.1', certificate: undefined }
 
 const request = (target: string, headers: HttpHead['headers'] = {}): HttpResponse =>
-  guard.admit({ method: 'GET', target, headers: { host: 'localhost:21001', ...headers }, client })!
+  guard.admit({
+    method: 'GET',
+    target,
+    headers: { host: 'localhost:21001', ...headers },
+    client,
+  }) as HttpResponse
 
 t.test('a token in the URL sets a cookie that grants access', async (t) => {
   const first = request(`/console/?token=${TOKEN}`)
