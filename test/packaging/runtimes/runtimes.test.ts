@@ -193,6 +193,39 @@ t.test('Jest loads features after resetModules() and after teardown', (t) =>
   expectJest(t, { testMatch: ['**/late.spec.cjs'], testEnvironment: './late-environment.cjs' }, 1),
 )
 
+const NEIGHBOURS = [
+  'bluebird',
+  'zone',
+  'no-promise',
+  'mock-timers',
+  'mock-timeout-and-interval',
+  'mock-immediate',
+  'mock-timeout',
+  'mock-interval',
+  'stubs',
+  'sinon',
+  'sinon-with-real-ticks',
+  'sinon-advancing',
+]
+
+t.test('beside replaced globals, a broker works or its start fails with the cause', async (t) => {
+  for (const name of NEIGHBOURS) {
+    await expectRun(t, [process.execPath, 'neighbours.cjs', name], /^ok\n$/)
+  }
+})
+
+t.test("a listener's exception fails only the test that added it", async (t) => {
+  const options = { cwd: project, timeoutMs: TIMEOUT_MS, env: { NO_COLOR: '1' } }
+  const nodeArgs = ['--test-reporter=tap', 'callbacks.spec.cjs']
+  const { stdout } = await runWithoutTap(process.execPath, nodeArgs, options)
+  t.match(stdout, /^ok 1 .*^not ok 2 .*wrong client.*^ok 3 /ms)
+
+  const config = { testMatch: ['**/callbacks.spec.cjs'], transform: {}, watchman: false }
+  const jestArgs = ['--config', JSON.stringify(config)]
+  const { stderr } = await runWithoutTap(tool('jest'), jestArgs, options)
+  t.match(stderr, /● a failing listener.*wrong client.*1 failed, 2 passed/s)
+})
+
 /** Sources that must stay behind `import()`. */
 const OPTIONAL = [
   /src\/(cli|labs|playground)\//,
@@ -224,7 +257,7 @@ t.test('an ordinary test loads no optional module', async (t) => {
   )
 })
 
-t.test('the first start writes the compile cache, and later ones reuse it', async (t) => {
+t.test('the first close writes the compile cache, and later processes reuse it', async (t) => {
   const env = { XDG_CACHE_HOME: temporaryDirectory(t) }
   const directory = join(env.XDG_CACHE_HOME, 'samsa/compiled')
   const inodes = () => readdirSync(directory).map((name) => statSync(join(directory, name)).ino)
@@ -233,6 +266,27 @@ t.test('the first start writes the compile cache, and later ones reuse it', asyn
   t.equal(written.length, 1)
   await expectRun(t, [process.execPath, 'main.mjs'], ALL_OK, { env })
   t.strictSame(inodes(), written)
+})
+
+t.test('a broker that stays open writes the compile cache after its start', (t) => {
+  const env = { XDG_CACHE_HOME: temporaryDirectory(t) }
+  const script = `require('samsa').startBroker().then(() => {
+    const isWritten = () => fs.existsSync(process.env.XDG_CACHE_HOME + '/samsa/compiled')
+    console.log(isWritten())
+    setInterval(() => isWritten() && process.exit(), 50)
+  })`
+  return expectRun(t, [process.execPath, '-e', script], /^false\n$/, { env })
+})
+
+t.test('the control API does not load the console', (t) => {
+  const script = `require('samsa').startBroker({ controlPort: 0 }).then(async (broker) => {
+    const hasConsole = () => Object.keys(require.cache).some((file) => file.includes('local-console'))
+    for (const url of [broker.controlUrl + '/topics', broker.consoleUrl]) {
+      console.log((await fetch(url)).status + ' ' + hasConsole())
+    }
+    await broker.close()
+  })`
+  return expectRun(t, [process.execPath, '-e', script], /^200 false\n200 true\n$/)
 })
 
 t.test('stack traces have function names, and source positions on request', async (t) => {
