@@ -408,6 +408,8 @@ export abstract class TestBrokers implements RunningBrokers {
     }
     const { id } = await this.#scopes.begin(options)
     const end = async (): Promise<void> => {
+      // A failed test can leave seeds behind, which would otherwise outlast its scope.
+      await this.#seeding.run(async () => {})
       if (this.#closing === undefined) await this.#scopes.end(id)
     }
     return { end, [Symbol.asyncDispose]: end }

@@ -15,6 +15,7 @@ import type { Journal, JournalEntry } from '../../observe/journal-entry.js'
 import { ApiKey } from '../../protocol/api-keys.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import { counted } from '../../util/format.js'
+import { isPromise } from '../../util/is-promise.js'
 import { WaitTimeoutError } from '../checks/errors.js'
 import { describeRequests, listLast } from '../checks/summaries.js'
 import {
@@ -246,10 +247,18 @@ export class ConditionWaiter {
       throw new TypeError(`Unknown API ${String(api)}`)
     this.checkOptions('waitForRequest', options, { after: true })
     const isApi = entryMatcher({ api })
+    const isMatch = (entry: JournalEntry): boolean => {
+      const result: unknown = match(entry)
+      if (!isPromise(result)) return Boolean(result)
+      result.then(undefined, () => {})
+      throw new TypeError(
+        'The match function of waitForRequest must return a boolean, not a promise',
+      )
+    }
     return this.until(`a matching ${api} request`, options, async () => {
       const entries = journal.entries({ after })
       const found = entries.find(
-        (entry) => isApi(entry) && entry.outcome !== undefined && match(entry),
+        (entry) => isApi(entry) && entry.outcome !== undefined && isMatch(entry),
       )
       if (found !== undefined) return { found, saw: entries, summary: '' }
       return { found, saw: entries, summary: describeRequests(entries) }

@@ -1,4 +1,5 @@
 import { nextTick } from '../../env/time/machine-time.js'
+import { isPromise } from '../../util/is-promise.js'
 
 /**
  * Wraps a user's callback, so that its exceptions do not affect the broker. Each is thrown again as an uncaught
@@ -8,7 +9,7 @@ import { nextTick } from '../../env/time/machine-time.js'
  * `onTrial`, run outside requests, and their exceptions reject the call that received them.
  */
 export function isolateCallback<Args extends readonly unknown[]>(
-  callback: (...args: Args) => void,
+  callback: (...args: Args) => unknown,
 ): (...args: Args) => void {
   const errors: unknown[] = []
   let wake = (): void => {}
@@ -27,13 +28,19 @@ export function isolateCallback<Args extends readonly unknown[]>(
     }
   }
 
+  function report(error: unknown): void {
+    errors.push(error)
+    wake()
+  }
+
   void rethrowErrors()
   return (...args) => {
     try {
-      callback(...args)
+      const result = callback(...args)
+      // Some test runners ignore an unhandled rejection.
+      if (isPromise(result)) result.then(undefined, report)
     } catch (error) {
-      errors.push(error)
-      wake()
+      report(error)
     }
   }
 }

@@ -105,3 +105,15 @@ t.test('a rejected write creates no topic, and does not affect the others', asyn
   )
   t.strictSame(broker.topics(), ['orders'])
 })
+
+t.test('the seeds that a failed test leaves behind end with its scope', async (t) => {
+  await using broker = await startBroker()
+  const scope = await broker.beginTest()
+  const seeds = ['a', 'b', 'c'].map((name) =>
+    broker.seed({ topics: { [name]: { records: [{ value: 'v' }] } } }),
+  )
+  await scope.end()
+  await broker.beginTest()
+  await Promise.all(seeds)
+  t.strictSame(broker.topics(), [])
+})

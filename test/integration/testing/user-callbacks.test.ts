@@ -96,3 +96,19 @@ t.test('exceptions are thrown in the async context that passed the callback', as
   }
   t.strictSame(contexts, ['test', 'test'])
 })
+
+t.test('an async listener', async (t) => {
+  const uncaught = collectUncaught(t)
+  const fixture = await Fixture.start(t, { seed })
+  fixture.broker.journal.listen(async () => fail())
+  await fixture.client().produce({ orders: [0] })
+  await nextIteration()
+  t.strictSame(uncaught, [failure, failure])
+})
+
+t.test('an async predicate is rejected, because its promise would always match', async (t) => {
+  const fixture = await Fixture.start(t, { seed })
+  await fixture.client().produce({ orders: [0] })
+  const match = (async () => fail()) as never
+  await t.rejects(fixture.broker.waitForRequest('Produce', match), /not a promise/)
+})
