@@ -26,6 +26,8 @@ export interface InProcessTransportOptions {
   /** Name of the listener that the requests appear to arrive on. */
   readonly listener: string
   readonly principal: string
+  /** Returns the promises that `send` awaits before it calls the handler of an API. */
+  readonly prerequisites?: (apiKey: number) => readonly Promise<void>[]
 }
 
 /**
@@ -59,6 +61,8 @@ export class InProcessTransport implements NodeClient {
     const version = Math.min(maxVersion, servedVersions(handler).max)
     const context = this.#context(request.key, version, clientId)
     const decoded = decode(request, version, encodeRequest(request, version, body)).value
+    const prerequisites = this.#options.prerequisites?.(request.key) ?? []
+    if (prerequisites.length > 0) await this.#track(Promise.all(prerequisites))
     const result = await this.#track(handler.handle(context, decoded))
     if (result === NO_RESPONSE || result === CLOSE_CONNECTION) {
       throw new Error(`${apiName(request.key)} returned no response`)

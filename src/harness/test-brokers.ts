@@ -316,6 +316,9 @@ export abstract class TestBrokers implements RunningBrokers {
     if (listing.gaps.length > 0) {
       const message = `The ${incompleteText(subject, listing.gaps.map(gapText))}`
       this.#parts.instruments.checks.reject(new IncompleteResultError(message))
+    } else {
+      // The metadata still names the leader of a log whose directory has failed.
+      this.#reportOffline(`The list of ${subject}`, [topic])
     }
     return listing
   }
@@ -323,6 +326,10 @@ export abstract class TestBrokers implements RunningBrokers {
   /** Reports a result that lacks the data of an unavailable partition. */
   async #checkLeaders(result: string, topics: readonly string[]): Promise<void> {
     await waitForNewLeaders(() => this.#parts.running, this.pacing, topics)
+    this.#reportOffline(result, topics)
+  }
+
+  #reportOffline(result: string, topics: readonly string[]): void {
     for (const name of topics) {
       const partitions = this.topic(name).partitions()
       const offline = partitions.find(({ isAvailable }) => !isAvailable)

@@ -119,6 +119,11 @@ export class GroupPartitions {
     return this.#runtime.isLoading(partition)
   }
 
+  /** See {@link CoordinatorRuntime.pendingCommits}. */
+  pendingCommits(): Promise<void>[] {
+    return this.#runtime.pendingCommits()
+  }
+
   /** Resolves when all currently led partitions have finished loading. */
   allLoaded(): Promise<void> {
     return this.#runtime.allLoaded()

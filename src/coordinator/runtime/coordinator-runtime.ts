@@ -129,6 +129,11 @@ export class CoordinatorRuntime<S extends StateMachine> {
     return (await Promise.all(reads)).flat(1) as R[]
   }
 
+  /** See {@link PartitionCoordinator.pendingCommits}. */
+  pendingCommits(): Promise<void>[] {
+    return [...this.#led.values()].flatMap(({ coordinator }) => coordinator.pendingCommits() ?? [])
+  }
+
   /** Yields the loaded partitions. */
   *active(): Generator<{ readonly partition: number; readonly machine: S }> {
     for (const [partition, { coordinator }] of this.#led) {

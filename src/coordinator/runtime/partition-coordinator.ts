@@ -55,6 +55,9 @@ export const MAX_WAITING_FOR_COMMIT = 20_000
 /** Maximum number of uncommitted records per partition. Further writes fail in the same way. */
 export const MAX_UNCOMMITTED_RECORDS = 200_000
 
+/** Maximum time in ms that {@link PartitionCoordinator.pendingCommits} waits for a replica. */
+const PENDING_COMMITS_MS = 1000
+
 type State = 'loading' | 'active' | 'failed' | 'closed'
 
 /** The outcome of an operation, with the callbacks that deliver its response. */
@@ -94,6 +97,9 @@ export class PartitionCoordinator<S extends StateMachine> {
   readonly #timers: PartitionTimers
   readonly #commits: CommitQueue
   readonly #reads: CommitQueue
+  readonly #watchers: CommitQueue
+  /** The high watermark at which a wait for the pending commits last timed out. */
+  #stalledOffset = -1
   readonly #uncommitted = new Queue<UncommittedUpdate>()
   /** Operations triggered by the running operation, which run after it. */
   readonly #next = new Queue<() => void>()
@@ -107,6 +113,7 @@ export class PartitionCoordinator<S extends StateMachine> {
     const timeout = { clock: clocks.pacing, ms: options.commitTimeoutMs }
     this.#commits = new CommitQueue(MAX_WAITING_FOR_COMMIT, timeout)
     this.#reads = new CommitQueue(MAX_WAITING_FOR_COMMIT, timeout)
+    this.#watchers = new CommitQueue(Infinity, { ...timeout, ms: PENDING_COMMITS_MS })
     const schedule: StateMachineContext['schedule'] = (key, name, operation) =>
       this.#schedule(key, name, operation)
     this.#timers = new PartitionTimers(schedule)
@@ -195,6 +202,19 @@ export class PartitionCoordinator<S extends StateMachine> {
       }
       if (log.highWatermark >= offset) respond(null)
       else this.#reads.add(offset, respond)
+    })
+  }
+
+  /** Waits briefly until the appended records are committed. Returns undefined if they are, or if replication is stalled. */
+  pendingCommits(): Promise<void> | undefined {
+    const { highWatermark } = this.options.log
+    const isPending = this.isActive && highWatermark < this.#appliedOffset
+    if (!isPending || highWatermark === this.#stalledOffset) return undefined
+    return new Promise((resolve) => {
+      this.#watchers.add(this.#appliedOffset, (error) => {
+        if (error !== null) this.#stalledOffset = this.options.log.highWatermark
+        resolve()
+      })
     })
   }
 
@@ -396,6 +416,7 @@ export class PartitionCoordinator<S extends StateMachine> {
   #advance(highWatermark: number): void {
     this.#applyCommitted()
     this.#reads.advance(highWatermark)
+    this.#watchers.advance(highWatermark)
     this.#commits.advance(highWatermark)
   }
 
@@ -424,6 +445,7 @@ export class PartitionCoordinator<S extends StateMachine> {
     this.#timers.cancelAll()
     this.#commits.fail(error)
     this.#reads.fail(error)
+    this.#watchers.fail(error)
     this.machine.onUnloaded(error)
     this.#timers.cancelAll()
   }

@@ -134,6 +134,11 @@ export class TransactionCoordinator {
     return this.#runtime.isLoading(partition)
   }
 
+  /** See {@link CoordinatorRuntime.pendingCommits}. */
+  pendingCommits(): Promise<void>[] {
+    return this.#runtime.pendingCommits()
+  }
+
   /** Returns the `__transaction_state` partition of a transactional id. */
   partitionFor(transactionalId: string): number {
     return partitionForKey(transactionalId, this.partitionCount)

@@ -35,7 +35,10 @@ export async function capture(
   const groups: GroupSnapshot[] = []
   const shareGroups: ShareGroupSnapshot[] = []
   for (const groupId of groupIds) {
-    const offsets = await committedOffsets(running, groupId)
+    // The offsets of a deleted topic remain until their tombstones are committed.
+    const offsets = (await committedOffsets(running, groupId)).filter(({ topic }) =>
+      running.services.metadata.topicsByName.has(topic),
+    )
     if (offsets.length > 0) groups.push({ groupId, offsets })
     else {
       const partitions = await captureShares(running, groupId)

@@ -23,6 +23,7 @@ import type { ProduceRequest, ProduceResponse } from '../../protocol/schema/prod
 import type { ShareFetchResponse } from '../../protocol/schema/share-fetch.js'
 import { partitionName } from '../../protocol/topic-partition.js'
 import { isBrokerClientId } from '../../traffic/capture/inter-broker.js'
+import { PROBE_PREFIX } from '../inspect/coordinators.js'
 import { bounded, evictOldest } from './bounds.js'
 import { ConnectionHistory } from './connection-history.js'
 import { DiscardedWrites } from './discarded-writes.js'
@@ -148,7 +149,8 @@ export class ClientHistory implements RequestObserver {
       connection.succeededMs[apiKey] = connection.lastMs
     } else if (connection.closedMs === undefined) {
       for (const event of failuresIn(context, request as object, response)) {
-        this.failures.add(connection, event)
+        const isProbe = (event.groupId ?? event.transactionalId)?.startsWith(PROBE_PREFIX)
+        if (!isProbe) this.failures.add(connection, event)
       }
     }
   }

@@ -12,6 +12,8 @@ import { counted, listed } from '../../util/format.js'
 /** Maximum time in ms to wait for a coordinator that is loading or moving. */
 const LOAD_TIMEOUT_MS = 5000
 const LOAD_POLL_MS = 20
+/** The start of the made-up keys with which a listing tests a coordinator. */
+export const PROBE_PREFIX = 'samsa-probe-'
 const MAX_REASONS = 4
 
 /** A part that a listing lacks. */
@@ -131,7 +133,7 @@ async function requireLoaded<T>(
   const unkeyed = new Set(failedOver.filter((partition) => leaders[partition] === nodeId))
   const keys: string[] = []
   for (let number = 0; unkeyed.size > 0; number++) {
-    const key = `samsa-probe-${number}`
+    const key = `${PROBE_PREFIX}${number}`
     if (unkeyed.delete(partitionForKey(key, leaders.length))) keys.push(key)
   }
   if (keys.length === 0) return

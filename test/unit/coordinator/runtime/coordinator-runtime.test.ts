@@ -430,3 +430,23 @@ t.test('a failed internal write is logged by its cause', async (t) => {
   t.strictSame(await warningsAfter(ErrorCode.NOT_ENOUGH_REPLICAS), ['reason'])
   t.strictSame(await warningsAfter(ErrorCode.CORRUPT_MESSAGE), ['stack trace'])
 })
+
+t.test(
+  'a wait for the pending commits ends with them, and is skipped while they are stalled',
+  async (t) => {
+    const { log, runtime, write, pacing } = start()
+    t.strictSame(runtime.pendingCommits(), [])
+    log.holdsCommits = true
+    write('a')
+    const committed = new TrackedRequest(Promise.all(runtime.pendingCommits()))
+    await settle()
+    t.equal(committed.isSettled, false)
+    log.commit()
+    write('b')
+    const [stalled] = runtime.pendingCommits()
+    pacing.advance(1000)
+    await stalled
+    t.equal(committed.isSettled, true)
+    t.strictSame(runtime.pendingCommits(), [])
+  },
+)
