@@ -19,7 +19,7 @@ export function describeDifferences(
   const retention = differences.some(({ kind }) => kind === 'expired')
     ? ' The topic config retention.ms=-1 turns retention off.'
     : ''
-  return `The data differs from the seed: ${texts.join('; ')}.${retention} ${adviceFor(state, differences)}`
+  return `The data differs from the seed: ${texts.join('; ')}.${retention} ${adviceFor(state, differences.slice(0, MAX_LISTED))}`
 }
 
 function adviceFor(
@@ -31,20 +31,17 @@ function adviceFor(
   if (project === undefined || project.hasFlags)
     return `${reload} start with an empty data directory`
   if (!isBackground) return `${reload} stop the broker and run: samsa up --fresh`
-  const hasSmallerStep = differences.every(({ remedy }) => remedy !== undefined)
-  if (!hasSmallerStep || differences.length > MAX_LISTED) return `${reload} run: samsa up --fresh`
-  const commands = new Set(differences.flatMap(commandOf))
-  if (differences.some(({ remedy }) => remedy === 'reload' || remedy === 'restart'))
-    commands.add('samsa up')
-  const advice = `To match the seed, run: ${[...commands].join('; ')}`
+  if (differences.some(({ command, needsRestart }) => !command && !needsRestart))
+    return `${reload} run: samsa up --fresh`
+  const commands = differences.flatMap(({ command }) => (command ? [command] : []))
+  if (differences.some(({ needsRestart }) => needsRestart)) commands.push(['up'])
+  const lines = new Set(
+    commands.map((args) => `samsa ${args.map((arg) => shellQuote(arg)).join(' ')}`),
+  )
   // Clients may have written to a topic that the seed still has.
-  const isDeleting = differences.some(({ remedy }) => remedy === 'reload')
-  return isDeleting ? `${advice} (or samsa up --fresh, which sets all data aside instead)` : advice
-}
-
-/** Returns the command that must precede a start, if any. */
-function commandOf({ resource, name, remedy, config }: SeedDifference): string[] {
-  if (remedy === 'restart') return []
-  if (remedy === 'unset') return [`samsa configs unset topic ${shellQuote(name)} ${config}`]
-  return [`samsa ${resource}s delete ${shellQuote(name)}`]
+  const isReload = differences.some(
+    ({ command, needsRestart }) => needsRestart && command?.[1] === 'delete',
+  )
+  const alternative = isReload ? ' (or samsa up --fresh, which sets all data aside instead)' : ''
+  return `To match the seed, run: ${[...lines].join('; ')}${alternative}`
 }

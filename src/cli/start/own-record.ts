@@ -43,7 +43,9 @@ const REFRESH_MS = 2000
 const REPAIR_MS = 1000
 
 /** The parts of the record that change while the broker runs. */
-export type DataState = Required<Pick<BrokerState, 'differences' | 'heldTopics'>>
+export type DataState = Required<
+  Pick<BrokerState, 'differences' | 'heldTopics' | 'hasUnconfirmedCleanup'>
+>
 
 /** Writes the {@link BrokerRecord} of this process. */
 export class OwnRecord {

@@ -5,6 +5,7 @@ import type { LocalBrokers } from '../../observe/local-broker.js'
 import { LazyRegistry } from '../../schema-registry/lazy-registry.js'
 import type { SchemaRegistry } from '../../schema-registry/registry.js'
 import { counted } from '../../util/format.js'
+import { cleanupSettings, isStricter } from './cleanup-settings.js'
 import { DeclaredState, type DeclaredTopic } from './declared-state.js'
 import type { LoadedSeed } from './loaded-seed.js'
 import { ALL_CONTEXTS } from './schema-seed.js'
@@ -25,12 +26,10 @@ export interface SeedDifference {
   readonly kind: 'edited' | 'expired' | 'incomplete' | 'missing' | 'changed' | 'leftover'
   /** Continues a sentence that starts with the resource and its name. */
   readonly text: string
-  /**
-   * The smallest step that removes the difference, if it is not a fresh start: a restart, the resource's
-   * deletion, its deletion and a restart (`reload`), or the removal of {@link config}.
-   */
-  readonly remedy?: 'restart' | 'delete' | 'reload' | 'unset'
-  readonly config?: string
+  /** The arguments of the `samsa` command that removes the difference. */
+  readonly command?: readonly string[]
+  /** Whether a restart removes it, after that command if there is one. Without either, it takes a fresh start. */
+  readonly needsRestart?: boolean
   /** Distinguishes the differences that have the same text, such as two edits of a topic's records. */
   readonly revision?: string | undefined
 }
@@ -38,7 +37,6 @@ export interface SeedDifference {
 type Finding = Omit<SeedDifference, 'resource' | 'name'>
 
 const REMOVED: Finding = { kind: 'leftover', text: 'is no longer in the seed' }
-const DELETABLE: Finding = { ...REMOVED, remedy: 'delete' }
 
 /** Compares a broker with its startup seeds. The records, topics and schemas that clients add are no differences. */
 export class SeedComparison {
@@ -107,7 +105,7 @@ export class SeedComparison {
             name,
             kind: 'missing',
             text,
-            remedy: 'restart',
+            needsRestart: true,
           }),
         ),
     ]
@@ -117,16 +115,19 @@ export class SeedComparison {
     const declared = this.#declared.topics.get(name)
     const topic = this.running().services.metadata.topicsByName.get(name)
     if (topic === undefined)
-      return declared ? [{ kind: 'missing', text: 'was deleted', remedy: 'restart' }] : []
+      return declared ? [{ kind: 'missing', text: 'was deleted', needsRestart: true }] : []
+    const command = ['topics', 'delete', name]
     const seeded = recorded?.id === topic.id ? recorded : undefined
-    if (declared === undefined) return seeded ? [{ ...DELETABLE, revision: topic.id }] : []
+    if (declared === undefined) return seeded ? [{ ...REMOVED, command, revision: topic.id }] : []
     const records = this.#compareRecords(name, declared, seeded?.records)
     const content: Finding[] = [
       ...(records ? [{ revision: `${topic.id} ${declared.digest}`, ...records }] : []),
       ...this.#compareLayout(topic, declared, seeded),
     ]
     return [
-      ...content.map((each): Finding => ({ remedy: 'reload', revision: topic.id, ...each })),
+      ...content.map(
+        (each): Finding => ({ command, needsRestart: true, revision: topic.id, ...each }),
+      ),
       ...this.#compareConfigs(name, declared, seeded),
     ]
   }
@@ -178,7 +179,9 @@ export class SeedComparison {
     // Without a specified count, the records or a client can have raised the default.
     const isBinding = declared.partitions !== undefined || seeded?.partitions !== wanted
     if (isBinding && size !== wanted) {
-      yield { kind: 'changed', text: `has ${counted(size, 'partition')} instead of ${wanted}` }
+      const text = `has ${counted(size, 'partition')} instead of ${wanted}`
+      const command = ['topics', 'alter', topic.name, '--partitions', `${wanted}`]
+      yield { kind: 'changed', text, ...(size < wanted && { command }) }
     }
     const replicas = topic.partitions.get(0)?.replicas.length ?? 0
     const factor = defaults.get('default.replication.factor')
@@ -188,21 +191,24 @@ export class SeedComparison {
   }
 
   *#compareConfigs(name: string, declared: DeclaredTopic, seeded?: SeededTopic): Iterable<Finding> {
-    const { metadata, config } = this.running().services
+    const { services } = this.running()
+    const { metadata, config } = services
     const current = metadata.configs(ConfigResourceType.TOPIC, name)
     for (const [key, value] of declared.configs) {
       if (current.get(key) !== value)
-        yield { kind: 'changed', text: `no longer has ${key}=${value}`, remedy: 'restart' }
+        yield { kind: 'changed', text: `no longer has ${key}=${value}`, needsRestart: true }
     }
     for (const [key, value] of seeded?.configs ?? []) {
       if (declared.configs.has(key) || current.get(key) !== value) continue
       if (config.topicConfig(new Map()).text(key) === value) continue
-      yield {
-        kind: 'leftover',
-        text: `has ${key}=${value} from an earlier seed`,
-        remedy: 'unset',
-        config: key,
-      }
+      const others = new Map([...current].filter(([other]) => other !== key))
+      const retainsMore = isStricter(
+        cleanupSettings(services, current),
+        cleanupSettings(services, others),
+      )
+      const risk = retainsMore ? ', and without it the broker deletes older records' : ''
+      const text = `has ${key}=${value} from an earlier seed${risk}`
+      yield { kind: 'leftover', text, command: ['configs', 'unset', 'topic', name, key] }
     }
   }
 
@@ -258,7 +264,7 @@ export class SeedComparison {
         this.#atStart.push({ resource: 'group', name, ...finding })
       const declared = this.#declared.groups.get(name)
       if (!existing.has(name)) groups.delete(name)
-      else if (declared === undefined) report(DELETABLE)
+      else if (declared === undefined) report({ ...REMOVED, command: ['groups', 'delete', name] })
       else if (declared !== digest)
         report({
           kind: 'edited',

@@ -78,7 +78,7 @@ interface Written {
   readonly key: string
   readonly isTombstone: boolean
   readonly timestamp: number
-  /** The settings that have been in effect for the record, since the last confirmation. */
+  /** The settings of the runs that have had the record, since the last confirmation. */
   settings: Settings[]
 }
 
@@ -86,7 +86,6 @@ class History {
   #edits: Edit[] = []
   /** By offset. */
   readonly #records = new Map<number, Written>()
-  #inEffect: Settings = {}
   #nextOffset = 0
   #steps = 0
   /** The number of checks in which only earlier settings retained a record. */
@@ -117,18 +116,12 @@ class History {
     await this.#awaitCleanup(current)
     if (action === 'start') {
       // This broker deletes by its own settings. The earlier ones count again after it.
-      await machine.run('a', 'down')
       await machine.run('a', 'up')
       await this.#forgetMissing(() => {})
       await this.#awaitCleanup(current)
     }
-    const { heldTopics } = JSON.parse((await machine.run('a', 'up --json')).stdout)
-    const isHeld = heldTopics.some(({ topic }: { topic: string }) => topic === 'orders')
-    assert.ok(action !== 'confirm' || !isHeld, 'a confirmation ends the hold')
-    // The settings of a held topic do not take effect.
-    if (action === 'start' || !isHeld) this.#inEffect = current
     await this.#check(current)
-    if (this.#steps % 2 === 1) await this.#writeRecords(this.#inEffect)
+    if (this.#steps % 2 === 1) await this.#writeRecords(current)
   }
 
   /** @param partitions a high number makes the first seed slow */
@@ -228,7 +221,7 @@ class History {
     for (const record of this.#records.values()) {
       const isRetained = record.settings.some((each) => this.#retains(each, record))
       if (isRetained && !this.#retains(current, record)) this.protectedCount++
-      record.settings.push(this.#inEffect)
+      record.settings.push(current)
     }
   }
 

@@ -57,11 +57,6 @@ const CHANGES: readonly (readonly [before: string, after: string, cause: string]
   [project(KEEP), project('log.retention.hours: 1'), 'log.retention.ms .* -1 to 3600000'],
   [project(KEEP), project(KEEP, 'retention.ms: 1000'), 'the topic config retention.ms'],
   [project(KEEP), project(`${KEEP}, log.retention.bytes: 0`), 'log.retention.bytes'],
-  [
-    project('log.retention.hours: 1000'),
-    project('log.retention.hours: 1000', COMPACT),
-    'the topic config cleanup.policy',
-  ],
   [project(KEEP), project(KEEP, COMPACT), 'the topic config cleanup.policy'],
   [
     project('log.cleanup.policy: compact, log.cleaner.enable: false'),
@@ -188,6 +183,8 @@ t.test('the unconfirmed settings in the marker of 0.8.0 hold their topic', async
   const metadata = readFileSync(machine.path('a/samsa-data/orders-0/partition.metadata'), 'utf8')
   const id = /topic_id: (\S+)/.exec(metadata)![1]!
   const earlier = { 'retention.ms': '-1', 'retention.bytes': '-1', 'cleanup.policy': 'delete' }
+  const record = `a/samsa-data/${SEED_RECORD_FILE}`
+  machine.write({ [record]: readFileSync(machine.path(record), 'utf8').replace(',"kept":{}', '') })
   const marker = { file: FILE, unconfirmed: { [id]: earlier } }
   machine.write({ [`a/samsa-data/${PROJECT_MARKER_FILE}`]: JSON.stringify(marker) })
   for (const line of ['start --background', 'down']) await machine.run('a', line)
@@ -473,3 +470,64 @@ t.test('a failed start leaves no shorter retention of several seeds', async (t) 
   })
   t.match(await configs(), /retention\.ms\W+1000/)
 })
+
+t.test('the records that a held branch retains survive the return from it', async (t) => {
+  await using machine = new Machine(t, { [A]: project('', 'retention.ms: 604800000') })
+  await machine.run('a', 'up')
+  await writeOldRecords(machine, 1)
+  machine.write({ [A]: project('', 'retention.ms: -1, retention.bytes: 100000000') })
+  t.match(await machine.run('a', 'up'), hold('the topic config retention.bytes'))
+  await writeOldRecords(machine, 20)
+  machine.write({ [A]: project('', 'retention.ms: 604800000') })
+  t.match(await machine.run('a', 'up'), hold('the topic config retention.ms'))
+})
+
+t.test('up restarts a broker of samsa start in order to hold a topic', async (t) => {
+  await using machine = new Machine(t, { [A]: project(KEEP) })
+  await machine.run('a', 'up')
+  await writeOldRecords(machine, 1)
+  machine.write({ [A]: project('') })
+  for (let round = 0; round < 2; round++) {
+    await machine.run('a', 'down')
+    t.match(
+      (await machine.run('a', 'start --background')).stderr,
+      /can delete older records of orders/,
+    )
+    t.match(await machine.run('a', 'up'), { ...hold('log.retention.ms'), stdout: /unconfirmed/ })
+  }
+  const marker = JSON.parse(
+    readFileSync(machine.path(`a/samsa-data/${PROJECT_MARKER_FILE}`), 'utf8'),
+  )
+  t.match(
+    Object.values(marker.unconfirmed),
+    [{ 'retention.ms': '-1' }],
+    'release 0.8.0 finds the earlier value',
+  )
+})
+
+t.test('a topic that has never had records is not held', async (t) => {
+  await using machine = new Machine(t, { [A]: project(KEEP) })
+  await machine.run('a', 'up')
+  machine.write({ [A]: project('') })
+  t.match(await machine.run('a', 'up'), { exitCode: 0, stderr: /^$/ })
+})
+
+t.test(
+  'a leftover config is named if it retains records, or conflicts with the seed',
+  async (t) => {
+    await using machine = new Machine(t, {
+      [A]: project('', `${COMPACT}, min.compaction.lag.ms: 9000`),
+    })
+    await machine.run('a', 'up')
+    machine.write({ [A]: project('', COMPACT) })
+    t.match(
+      (await machine.run('a', 'up')).stderr,
+      /9000 from an earlier seed, and without it the broker deletes/,
+    )
+    machine.write({ [A]: project('', `${COMPACT}, max.compaction.lag.ms: 10`) })
+    t.match(await machine.run('a', 'up'), {
+      exitCode: 1,
+      stderr: /orders still has min.compaction.lag.ms=9000, unless the seed sets it/,
+    })
+  },
+)

@@ -30,7 +30,8 @@ const fs = require('node:fs')
 const net = require('node:net')
 const { DAYS, DEFAULT_PORT, INTERRUPT_AT, PARENT_SIGNAL, SAMSA_BACKGROUND } = process.env
 const [now, mkdir] = [Date.now, fs.mkdirSync]
-Date.now = (() => now() + DAYS * 86400000).bind(Date)
+// samsa ignores a function that does not look native.
+Date.now = Object.assign(() => now() + DAYS * 86400000, { toString: () => String(now) })
 fs.mkdirSync = (path, options) => {
   if (INTERRUPT_AT && path.endsWith(INTERRUPT_AT) && !fs.existsSync(__dirname + '/interrupted')) {
     fs.writeFileSync(__dirname + '/interrupted', String(process.pid))

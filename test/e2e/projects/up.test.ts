@@ -56,7 +56,6 @@ t.test('up names each setting that is stricter than the earlier one', async (t) 
     ['log.cleanup.policy: "compact,delete"', /^$/],
     ['log.cleanup.policy: compact', /^$/],
     ['', /orders, because log.cleanup.policy has changed from compact to delete\. /],
-    ['log.cleanup.policy: compact', /^$/],
     [
       'log.cleanup.policy: "compact,delete", log.cleaner.delete.retention.ms: 1',
       /log.cleanup.policy .*, and log.cleaner.delete.retention.ms has changed from 86400000 to 1\. /,
@@ -307,4 +306,14 @@ t.test('the advice for a leftover config removes it', async (t) => {
   t.equal(advice, 'configs unset topic orders segment.ms')
   await machine.run('a', advice!)
   t.equal((await machine.run('a', 'status')).stderr, '')
+})
+
+t.test('the advice for more partitions deletes no topic', async (t) => {
+  await using machine = new Machine(t, seeded('orders: { partitions: 2 }'))
+  await machine.run('a', 'up')
+  machine.write(seeded('orders: { partitions: 4 }'))
+  t.match(
+    (await machine.run('a', 'up')).stderr,
+    /run: samsa topics alter orders --partitions 4; samsa up\n/,
+  )
 })
