@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
 import { type CommandContext, withOptions } from '../../../src/cli/context/command.js'
-import type { Flag, Value } from '../../../src/cli/parsing/options.js'
+import { type Flag, spellingEntries, type Value } from '../../../src/cli/parsing/options.js'
 import { createRootCommand, parseCommand } from '../../../src/cli/parsing/parser.js'
 import { COMMAND_NAMES, loadDefinition } from '../../../src/cli/program.js'
 import { flagOf, ROW_OPTIONS } from '../../../src/record-io/read/row-options.js'
@@ -58,8 +58,10 @@ const SHARED_READERS =
   readFileSync(join(COMMANDS, 'groups/share-groups.ts'), 'utf8') +
   readFileSync('src/cli/context/schema-store.ts', 'utf8')
 
-/** Options whose names are computed where they are read. */
+/** Options that the context reads, or whose names are computed where they are read. */
 const COMPUTED: readonly string[] = [
+  'bootstrap',
+  'command-config',
   ...ROW_OPTIONS.map(flagOf),
   ...['key', 'value'].flatMap((part) => [
     `${part}-schema`,
@@ -69,13 +71,35 @@ const COMPUTED: readonly string[] = [
   ]),
 ]
 
-t.test("every option is read in its command's folder", async (t) => {
+/** Returns the text of a command's form, and of the top-level declarations that it uses directly or indirectly. */
+function codeOf(words: string, source: string): string {
+  const declarations = source.split(
+    /^(?=(?:export |import |async |function |const |class |type |interface ))/m,
+  )
+  const owner = declarations.find((each) => each.includes(`words: '${words}'`))!
+  const form = owner.split(/(?=words: ')/).find((each) => each.startsWith(`words: '${words}'`))!
+  const used = new Set([form])
+  for (const code of used) {
+    const identifiers = new Set(
+      code.replace(/'[^'\n]*'|\/\/.*|\/\*[\s\S]*?\*\//g, '').match(/\w+/g),
+    )
+    for (const each of declarations) {
+      const name = /^(?:export )?(?:async )?(?:function\*?|const|class) (\w+)/.exec(each)?.[1]
+      if (name !== undefined && identifiers.has(name) && !each.includes("words: '")) used.add(each)
+    }
+  }
+  return [...used].join('\n')
+}
+
+t.test('every option is read by its command', async (t) => {
   const folders = readdirSync(COMMANDS).filter((name) => !name.endsWith('.ts'))
   const sources = folders.map(sourceOf)
   const unread: string[] = []
   for (const { forms } of await Promise.all(COMMAND_NAMES.map(loadDefinition))) {
     for (const { words, options = {} } of forms.filter((form) => 'run' in form)) {
-      const source = sources.find((each) => each.includes(`words: '${words}'`)) + SHARED_READERS
+      if (Object.keys(options).length === 0) continue
+      const folder = sources.find((each) => each.includes(`words: '${words}'`))
+      const source = codeOf(words, folder + SHARED_READERS)
       // A colon follows the name in a declaration.
       const isRead = (name: string): boolean => new RegExp(`'${name}'(?!:)`).test(source)
       const names = Object.keys(options).filter((name) => !COMPUTED.includes(name) && !isRead(name))
@@ -83,4 +107,20 @@ t.test("every option is read in its command's folder", async (t) => {
     }
   }
   t.strictSame(unread, [])
+})
+
+t.test('no hint is about a flag that the command has', async (t) => {
+  const outdated: string[] = []
+  for (const { forms } of await Promise.all(COMMAND_NAMES.map(loadDefinition))) {
+    for (const { words, options = {}, hints } of forms) {
+      const flags = Object.keys(options).filter((name) => options[name]!.value === undefined)
+      const spellings = spellingEntries(hints).map(([spelling]) => spelling)
+      outdated.push(
+        ...flags
+          .filter((name) => spellings.includes(`--${name}`))
+          .map((name) => `${words} --${name}`),
+      )
+    }
+  }
+  t.strictSame(outdated, [])
 })
