@@ -499,8 +499,8 @@ t.test('up restarts a broker of samsa start in order to hold a topic', async (t)
     readFileSync(machine.path(`a/samsa-data/${PROJECT_MARKER_FILE}`), 'utf8'),
   )
   t.match(
-    Object.values(marker.unconfirmed),
-    [{ 'retention.ms': '-1' }],
+    Object.values(marker.unconfirmed)[0],
+    { 'retention.ms': '-1' },
     'release 0.8.0 finds the earlier value',
   )
 })

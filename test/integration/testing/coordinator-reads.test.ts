@@ -16,7 +16,7 @@ t.test('a read in a cluster waits for a commit that is being replicated', async 
   cluster.degrade({ delayMs: 50 })
   const commit = group.commit({ orders: 2 })
   await until(() => endOffset() > before, 'the append')
-  t.match(await group.offsets(), [{ offset: 2 }])
+  t.equal((await group.offsets())[0]!.offset, 2)
   await commit
 })
 

@@ -446,6 +446,7 @@ t.test(
     const [stalled] = runtime.pendingCommits()
     pacing.advance(1000)
     await stalled
+    await settle()
     t.equal(committed.isSettled, true)
     t.strictSame(runtime.pendingCommits(), [])
   },
