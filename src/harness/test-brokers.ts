@@ -14,7 +14,7 @@ import { OFFSETS_TOPIC } from '../coordinator/group/offsets-topic.js'
 import { TRANSACTION_STATE_TOPIC } from '../coordinator/transaction/transaction-config.js'
 import type { HttpHandler } from '../env/net/http.js'
 import { callWithin } from '../env/time/call-within.js'
-import type { Clock } from '../env/time/clock.js'
+import { type Clock, withTimeout } from '../env/time/clock.js'
 import type { StallWatch } from '../env/time/stall-watch.js'
 import type { MetadataImage } from '../metadata/image.js'
 import type { BrokerServer } from '../node/broker-server.js'
@@ -75,6 +75,8 @@ import type { BrokerSnapshot } from './snapshot/snapshot.js'
 
 const INTERNAL_TOPIC = /^__(consumer_offsets|transaction_state|share_group_state)$/
 
+/** Maximum time in ms that the end of a test waits for its seeds, which the test's outages can block. */
+const LEFTOVER_SEEDS_MS = 1000
 /** Time after a start by which a test has run its usual code, and V8 has not yet discarded any, in ms. */
 const WARM_UP_MS = 2000
 
@@ -416,7 +418,12 @@ export abstract class TestBrokers implements RunningBrokers {
     const { id } = await this.#scopes.begin(options)
     const end = async (): Promise<void> => {
       // A failed test can leave seeds behind, which would otherwise outlast its scope.
-      await this.#seeding.run(async () => {})
+      await withTimeout(
+        this.pacing,
+        LEFTOVER_SEEDS_MS,
+        this.#seeding.run(async () => {}),
+        () => {},
+      )
       if (this.#closing === undefined) await this.#scopes.end(id)
     }
     return { end, [Symbol.asyncDispose]: end }

@@ -1,4 +1,5 @@
 import { loadConsole } from '../console/load-console.js'
+import { warnProcess } from '../env/logger.js'
 import { useRealTimers } from '../env/time/machine-time.js'
 import { requireTicks } from '../env/time/require-ticks.js'
 import { StallWatch } from '../env/time/stall-watch.js'
@@ -29,6 +30,9 @@ import { withProject } from './project-options.js'
 export async function startBroker(options: BrokerOptions = {}): Promise<RunningBroker> {
   checkOptions(options)
   warnAboutOptions(options)
+  // A single broker needs no timeout to start.
+  const warning = useRealTimers(false)
+  if (warning !== undefined) warnProcess(warning)
   return startInProcess(async () =>
     TestBroker.start(await withProject(options, 'broker'), loadConsole),
   )
@@ -47,6 +51,7 @@ export async function startBroker(options: BrokerOptions = {}): Promise<RunningB
 export async function startCluster(options: ClusterOptions = {}): Promise<RunningCluster> {
   checkClusterOptions(options)
   warnAboutOptions(options)
+  useRealTimers()
   return startInProcess(async () =>
     TestCluster.start(await withProject(options, 'cluster'), loadConsole),
   )
@@ -62,7 +67,6 @@ function warnAboutOptions(options: ClusterOptions): void {
 async function startInProcess<T extends TestBroker | TestCluster>(
   start: () => Promise<T>,
 ): Promise<T> {
-  useRealTimers()
   // Jest's --detectOpenHandles can trace a handle to the test only if it is created before the first await.
   const stalls = new StallWatch()
   try {

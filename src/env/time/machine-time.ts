@@ -54,11 +54,13 @@ const setTimeoutByInterval: SetTimer = (callback, delayMs) => {
 
 /**
  * Replaces the captured timers that are fakes, such as those of node:test, which do not expose their originals.
+ * @param needsTimeouts if false, a fake `setTimeout` causes only a warning
+ * @returns a warning, if any
  * @throws Error if a timer that a broker needs is still a fake
  */
-export function useRealTimers(): void {
+export function useRealTimers(needsTimeouts = true): string | undefined {
   // Other runtimes do not list their timers.
-  if (RUNTIME !== 'Node') return
+  if (RUNTIME !== 'Node') return undefined
   if (!isReal(setImmediate)) setImmediate = real(timers, 'setImmediate')
   if (!isReal(setInterval, clearInterval)) {
     setInterval = real(timers, 'setInterval')
@@ -68,15 +70,14 @@ export function useRealTimers(): void {
     setTimeout = setTimeoutByInterval
     clearTimeout = (handle) => clearInterval(handle)
   }
-  if (!isReal(setImmediate)) throw fakeTimerError('setImmediate')
-  if (!isReal(setTimeout, clearTimeout)) throw fakeTimerError('setTimeout')
+  if (!isReal(setImmediate)) throw new Error(`Cannot start a broker: ${stillFake('setImmediate')}`)
+  if (isReal(setTimeout, clearTimeout)) return undefined
+  if (needsTimeouts) throw new Error(`Cannot start a broker: ${stillFake('setTimeout')}`)
+  return `Waits and requests that depend on a timeout can hang: ${stillFake('setTimeout')}`
 }
 
-function fakeTimerError(name: string): Error {
-  return new Error(
-    `Cannot start a broker: fake timers were active when samsa was loaded, and still replace ${name}. Load samsa before you enable them, or restore them before the start`,
-  )
-}
+const stillFake = (name: string): string =>
+  `fake timers were active when samsa was loaded, and still replace ${name}. Load samsa before you enable them, or restore them before the start`
 
 /** A new context has the real `Date`, whichever library has replaced this one. A proxy has no name in its source. */
 const dateNow: () => number = /^function now\(\) \{\s+\[native code\]/.test(String(Date.now))

@@ -72,6 +72,12 @@ const CASES = {
   async 'mock-timeout-and-interval'() {
     mock.timers.enable({ apis: ['setTimeout', 'setInterval'] })
     await assert.rejects(require('samsa').startCluster(), /setTimeout/)
+    const warnings = []
+    process.on('warning', ({ message }) => warnings.push(message))
+    const broker = await require('samsa').startBroker()
+    await broker.topic('a').produce('a')
+    await broker.close()
+    assert.match(warnings.join(), /can hang.*setTimeout/)
   },
 
   async 'mock-immediate'() {
