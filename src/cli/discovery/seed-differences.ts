@@ -33,15 +33,19 @@ function adviceFor(
   if (!isBackground) return `${reload} stop the broker and run: samsa up --fresh`
   if (differences.some(({ command, needsRestart }) => !command && !needsRestart))
     return `${reload} run: samsa up --fresh`
-  const commands = differences.flatMap(({ command }) => (command ? [command] : []))
+  const deleted = differences.filter(({ command }) => command?.[1] === 'delete')
+  // A deletion also removes the resource's other differences.
+  const commands = differences.flatMap((each) => {
+    const { command } =
+      deleted.find(({ resource, name }) => resource === each.resource && name === each.name) ?? each
+    return command ? [command] : []
+  })
   if (differences.some(({ needsRestart }) => needsRestart)) commands.push(['up'])
   const lines = new Set(
     commands.map((args) => `samsa ${args.map((arg) => shellQuote(arg)).join(' ')}`),
   )
   // Clients may have written to a topic that the seed still has.
-  const isReload = differences.some(
-    ({ command, needsRestart }) => needsRestart && command?.[1] === 'delete',
-  )
+  const isReload = deleted.some(({ needsRestart }) => needsRestart)
   const alternative = isReload ? ' (or samsa up --fresh, which sets all data aside instead)' : ''
   return `To match the seed, run: ${[...lines].join('; ')}${alternative}`
 }

@@ -18,6 +18,7 @@ import {
   dataDirectoriesOf,
   publishCopy,
   publishState,
+  REFRESH_MS,
   stateFileIn,
 } from '../discovery/broker-record.js'
 import { DEFAULT_PORT } from '../discovery/default-address.js'
@@ -39,13 +40,10 @@ declare const SAMSA_VERSION: string
 
 const STOP_FILE = 'stop'
 const STOP_POLL_MS = 200
-const REFRESH_MS = 2000
 const REPAIR_MS = 1000
 
 /** The parts of the record that change while the broker runs. */
-export type DataState = Required<
-  Pick<BrokerState, 'differences' | 'heldTopics' | 'hasUnconfirmedCleanup'>
->
+export type DataState = Partial<BrokerState>
 
 /** Writes the {@link BrokerRecord} of this process. */
 export class OwnRecord {

@@ -1,6 +1,7 @@
 // The settings that let a broker delete records, and the one comparison of them.
 
 import type { BrokerServices } from '../../broker/services.js'
+import { ConfigException } from '../../metadata/config/config-exception.js'
 
 /** Kafka's defaults. Other settings, such as `segment.ms`, change only how soon the broker deletes what these permit. */
 export const DEFAULT_CLEANUP = {
@@ -79,3 +80,18 @@ export const changedSettings = (
   before: CleanupSettings,
   after: CleanupSettings,
 ): CleanupSetting[] => CLEANUP_SETTINGS.filter((name) => before[name] !== after[name])
+
+/** Like {@link stricterSettings}, for two sets of a topic's own configs. */
+export function stricterConfigs(
+  services: BrokerServices,
+  before: ReadonlyMap<string, string>,
+  after: ReadonlyMap<string, string>,
+): readonly string[] {
+  try {
+    return stricterSettings(cleanupSettings(services, before), cleanupSettings(services, after))
+  } catch (error) {
+    if (!(error instanceof ConfigException)) throw error
+    // The controller rejects the configs.
+    return []
+  }
+}

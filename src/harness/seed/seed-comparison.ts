@@ -5,7 +5,7 @@ import type { LocalBrokers } from '../../observe/local-broker.js'
 import { LazyRegistry } from '../../schema-registry/lazy-registry.js'
 import type { SchemaRegistry } from '../../schema-registry/registry.js'
 import { counted } from '../../util/format.js'
-import { cleanupSettings, isStricter } from './cleanup-settings.js'
+import { stricterConfigs } from './cleanup-settings.js'
 import { DeclaredState, type DeclaredTopic } from './declared-state.js'
 import type { LoadedSeed } from './loaded-seed.js'
 import { ALL_CONTEXTS } from './schema-seed.js'
@@ -194,20 +194,19 @@ export class SeedComparison {
     const { services } = this.running()
     const { metadata, config } = services
     const current = metadata.configs(ConfigResourceType.TOPIC, name)
+    const riskOf = (configs: Iterable<readonly [string, string]>): string => {
+      const deletes = stricterConfigs(services, current, new Map(configs)).length > 0
+      return deletes ? ' (matching the seed can delete older records)' : ''
+    }
     for (const [key, value] of declared.configs) {
-      if (current.get(key) !== value)
-        yield { kind: 'changed', text: `no longer has ${key}=${value}`, needsRestart: true }
+      if (current.get(key) === value) continue
+      const text = `no longer has ${key}=${value}${riskOf([...current, [key, value]])}`
+      yield { kind: 'changed', text, command: ['configs', 'set', 'topic', name, `${key}=${value}`] }
     }
     for (const [key, value] of seeded?.configs ?? []) {
       if (declared.configs.has(key) || current.get(key) !== value) continue
       if (config.topicConfig(new Map()).text(key) === value) continue
-      const others = new Map([...current].filter(([other]) => other !== key))
-      const retainsMore = isStricter(
-        cleanupSettings(services, current),
-        cleanupSettings(services, others),
-      )
-      const risk = retainsMore ? ', and without it the broker deletes older records' : ''
-      const text = `has ${key}=${value} from an earlier seed${risk}`
+      const text = `has ${key}=${value} from an earlier seed${riskOf([...current].filter(([other]) => other !== key))}`
       yield { kind: 'leftover', text, command: ['configs', 'unset', 'topic', name, key] }
     }
   }

@@ -522,7 +522,7 @@ t.test(
     machine.write({ [A]: project('', COMPACT) })
     t.match(
       (await machine.run('a', 'up')).stderr,
-      /9000 from an earlier seed, and without it the broker deletes/,
+      /9000 from an earlier seed \(matching the seed can delete/,
     )
     machine.write({ [A]: project('', `${COMPACT}, max.compaction.lag.ms: 10`) })
     t.match(await machine.run('a', 'up'), {

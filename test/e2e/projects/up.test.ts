@@ -305,7 +305,7 @@ t.test('the advice for a leftover config removes it', async (t) => {
   const [, advice] = /run: samsa (.*)/.exec((await machine.run('a', 'up')).stderr)!
   t.equal(advice, 'configs unset topic orders segment.ms')
   await machine.run('a', advice!)
-  t.equal((await machine.run('a', 'status')).stderr, '')
+  t.strictSame(JSON.parse((await machine.run('a', 'up --json')).stdout).differences, [])
 })
 
 t.test('the advice for more partitions deletes no topic', async (t) => {
@@ -315,5 +315,34 @@ t.test('the advice for more partitions deletes no topic', async (t) => {
   t.match(
     (await machine.run('a', 'up')).stderr,
     /run: samsa topics alter orders --partitions 4; samsa up\n/,
+  )
+})
+
+t.test(
+  "up leaves the broker running after a reset, and after a client's change of a config",
+  async (t) => {
+    const orders = 'orders: { configs: { retention.ms: 3600000 }, records: [{ value: tea }] }'
+    await using machine = new Machine(t, {
+      [A]: `${seeded(orders)[A]}\ncontrolPort: ${await freePort()}`,
+    })
+    await machine.run('a', 'up')
+    t.equal((await machine.run('a', 'reset')).exitCode, 0)
+    t.match(await machine.run('a', 'up'), { stdout: /already running/, stderr: /^$/ })
+    await machine.run('a', 'configs set topic orders retention.ms=-1')
+    t.match(await machine.run('a', 'up'), {
+      stdout: /already running/,
+      stderr:
+        /can delete older records.* run: samsa configs set topic orders \S?retention.ms=3600000/,
+    })
+  },
+)
+
+t.test('the advice for a topic that must be deleted has no other step for it', async (t) => {
+  await using machine = new Machine(t, seeded(ordersWith('tea')))
+  await machine.run('a', 'up')
+  machine.write(seeded('orders: { partitions: 2, records: [{ value: pie }] }'))
+  t.match(
+    (await machine.run('a', 'up')).stderr,
+    /match the seed, run: samsa topics delete orders; samsa up /,
   )
 })

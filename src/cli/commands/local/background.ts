@@ -146,8 +146,15 @@ async function status({ environment, notify }: CommandContext): Promise<CommandO
   const brokers = []
   for (const record of await (here ? withProjectLock(here, list) : list())) {
     // The output must not contain tokens.
-    const { consoleUrl, controlToken, project, isBackground, isLoginRestricted, ...state } =
-      record.state
+    const {
+      consoleUrl,
+      controlToken,
+      project,
+      isBackground,
+      isLoginRestricted,
+      isStale,
+      ...state
+    } = record.state
     const isRunning = await record.isRunning()
     const exposure = describeExposure(exposureOf(record.state)) ?? []
     for (const text of isRunning ? describeChanges(record.state).concat(exposure) : []) {
