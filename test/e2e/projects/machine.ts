@@ -144,7 +144,11 @@ export function otherRelease(): string {
   const bundles = readdirSync(join(folder, 'cli')).filter((name) => name.endsWith('.js'))
   let launcher = readFileSync(main, 'utf8')
   for (const name of bundles) {
-    const text = readFileSync(join(folder, 'cli', name), 'utf8')
+    // The build wraps long lines, also inside a string.
+    const text = readFileSync(join(folder, 'cli', name), 'utf8').replace(
+      /"[\d.\\\n]+"/g,
+      (literal) => literal.replaceAll('\\\n', ''),
+    )
     // The name is the key of the compile cache.
     const key = name.slice(0, -'.js'.length)
     launcher = launcher.replaceAll(key, `other-${key}`)

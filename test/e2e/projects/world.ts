@@ -96,7 +96,7 @@ export class World {
     const confirmsHold = flags === ` ${CONFIRM}` && /clean-up is confirmed/.test(result.stderr)
     const isCurrent = flags !== ' --fresh' && !confirmsHold && this.#isCurrent(project)
     const { action, differences, heldTopics } = JSON.parse(result.stdout)
-    assert.equal(action === 'none', isCurrent, `the action was ${action}`)
+    assert.equal(action === 'none', isCurrent, `the action was ${action}: ${result.stderr}`)
     if (project.running && project.running.main !== this.machine.main)
       assert.match(result.stderr, /release/, 'another release is mentioned')
     if (!isCurrent) this.#started(project, flags)
