@@ -18,11 +18,33 @@ export const EXPECTED_DIFFERENCES: readonly ExpectedDifference[] = [
   },
   {
     failures: [
-      'test/e2e/projects/histories.test.ts > a fresh start of another release > step 2 (fresh): another release is mentioned',
-      'test/e2e/projects/histories.test.ts > generated histories keep the promises > history 1 of seed 1 > step 6 (up): another release is mentioned',
+      'test/e2e/projects/data-loss.test.ts > up refuses, also while the broker is stopped',
+      'test/e2e/projects/data-loss.test.ts > records that expire only by a later start',
+      'test/e2e/projects/data-loss.test.ts > up keeps the records of a start with flags',
+      "test/e2e/projects/data-loss.test.ts > another branch's topic retention ends with that branch",
+      'test/e2e/projects/data-loss.test.ts > the configs of several seeds take effect together',
+      'test/e2e/projects/data-loss.test.ts > a config that retains records does not wait',
+      'test/e2e/projects/data-loss.test.ts > a failed start leaves no shorter retention',
+      'test/e2e/projects/data-loss.test.ts > any other config takes effect with the first seed',
+      'test/e2e/projects/up.test.ts > up reports a shorter retention',
+      'test/e2e/projects/up.test.ts > up reports the other defaults',
+      'test/e2e/projects/histories.test.ts > old records on a branch with retention',
     ],
     reason:
-      "The release's helper copies the link to the command instead of its files, so both of its builds have one version.",
-    upgradeNote: false,
+      'samsa up holds a topic instead of refusing, and merged configs are applied after the last seed.',
+    upgradeNote: 'After a stricter retention or cleanup policy',
+  },
+  {
+    failures: [
+      'test/e2e/projects/up.test.ts > status and doctor report edits and differences',
+      'test/e2e/projects/histories.test.ts > edited records',
+      'test/e2e/projects/histories.test.ts > other seeds',
+      'test/e2e/projects/histories.test.ts > a failed restart',
+      'test/e2e/projects/histories.test.ts > parallel and killed commands',
+      'test/e2e/projects/histories.test.ts > a kill after a purge',
+      'test/e2e/projects/histories.test.ts > generated histories keep the promises',
+    ],
+    reason: 'samsa up reports a difference once, and advises the smallest step instead of --fresh.',
+    upgradeNote: 'reports a difference from the seed only once',
   },
 ]

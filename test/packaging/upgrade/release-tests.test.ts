@@ -36,6 +36,15 @@ function modulesIn(cwd: string, folder: string): string[] {
   return names.filter((name) => /\.m?js$/.test(name)).map((name) => join(folder, name))
 }
 
+/** The release's helper would edit the linked command instead of a copy, and miss a version that the build has wrapped. */
+function repairOtherRelease(path: string): void {
+  const unwrap = String.raw`.replace(/"[\d.\\\n]+"/g, (literal) => literal.replaceAll("\\\n", ""))`
+  const repaired = readFileSync(path, 'utf8')
+    .replace('folder, { recursive: true }', 'folder, { recursive: true, dereference: true }')
+    .replace('text.replaceAll(', () => `text${unwrap}.replaceAll(`)
+  writeFileSync(path, repaired)
+}
+
 /** Compiles the release's tests in `cwd`, and replaces its product with the current one. The kits stay. */
 async function prepareTests(cwd: string): Promise<void> {
   const release = RELEASES.at(-1)!
@@ -47,6 +56,7 @@ async function prepareTests(cwd: string): Promise<void> {
     const current = JSON.stringify(pathToFileURL(resolve(path)))
     writeFileSync(join(cwd, path), `export * from ${current}\n`)
   }
+  repairOtherRelease(join(cwd, 'build/test/e2e/projects/machine.js'))
   copyFileSync(PROJECT_SCHEMA, join(cwd, PROJECT_SCHEMA))
   const installed = join(cwd, 'build/installed')
   mkdirSync(installed)
