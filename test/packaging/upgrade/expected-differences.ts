@@ -41,7 +41,6 @@ export const EXPECTED_DIFFERENCES: readonly ExpectedDifference[] = [
       'test/e2e/projects/histories.test.ts > other seeds',
       'test/e2e/projects/histories.test.ts > a failed restart',
       'test/e2e/projects/histories.test.ts > parallel and killed commands',
-      'test/e2e/projects/histories.test.ts > a kill after a purge',
       'test/e2e/projects/histories.test.ts > generated histories keep the promises',
     ],
     reason: 'samsa up reports a difference once, and advises the smallest step instead of --fresh.',
