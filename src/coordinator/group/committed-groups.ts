@@ -8,7 +8,7 @@ import { shareGroupReplay } from './share/replay.js'
 import { streamsGroupReplay } from './streams/replay.js'
 
 /**
- * A copy of one partition's groups and offsets at its high watermark, from which reads are answered.
+ * A copy of one partition's groups and offsets at its high watermark, which reads use.
  * The state machine reports each change as it replays it, and the copy applies it on commit.
  */
 export class CommittedGroups {

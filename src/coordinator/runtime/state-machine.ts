@@ -77,7 +77,7 @@ export interface StateMachineContext {
   schedule(key: string, name: string, operation: Operation<void>): Promise<void>
   /**
    * Runs `update` once all replayed records are committed, before the responses that wait for them.
-   * Updates run in order. They maintain the copy of the state from which reads are answered.
+   * Updates run in order. They maintain the copy of the state that reads use.
    */
   whenCommitted(update: () => void): void
 }

@@ -44,7 +44,7 @@ const RETRY_WITH_PRODUCER_ID: Outcome<typeof NEEDS_PRODUCER_ID> = {
 export class TransactionStateMachine implements StateMachine {
   readonly queries: TransactionQueries
   readonly #transactions: TransactionStore
-  /** The transactions at the high watermark, from which reads are answered. */
+  /** The transactions at the high watermark, which reads use. */
   readonly #committed = new Map<string, Transaction>()
   /** Soft state. */
   readonly #markers: MarkerSender
