@@ -13,21 +13,12 @@ interface Compared {
   readonly source: SchemaSource
 }
 
-/** The messages of Confluent's registry about an incompatible schema. */
-export interface Incompatibilities {
-  readonly messages: readonly string[]
-  /** The messages without the text of the earlier schema. */
-  readonly brief: readonly string[]
-}
-
-const NO_INCOMPATIBILITIES: Incompatibilities = { messages: [], brief: [] }
-
 /**
  * Checks a new schema against earlier versions.
  *
  * @param earlier sorted by version; a non-transitive level checks only the last
  * @param sourceOf called only for the versions that are checked
- * @returns the incompatibilities with the latest incompatible version; empty if there are none
+ * @returns Confluent's messages about the latest incompatible version; empty if there are none
  */
 export async function incompatibilities(
   formats: Formats,
@@ -35,8 +26,8 @@ export async function incompatibilities(
   schema: Compared,
   earlier: readonly SubjectSchema[],
   sourceOf: (earlier: SubjectSchema) => SchemaSource,
-): Promise<Incompatibilities> {
-  if (level === 'NONE') return NO_INCOMPATIBILITIES
+): Promise<readonly string[]> {
+  if (level === 'NONE') return []
   const isTransitive = level.endsWith('_TRANSITIVE')
   const direction = level.replace('_TRANSITIVE', '') as Direction
   const latestFirst = [...earlier].reverse()
@@ -45,7 +36,7 @@ export async function incompatibilities(
     const messages = await comparePair(formats, direction, schema, old)
     if (messages.length > 0) return withVersion(messages, each, level)
   }
-  return NO_INCOMPATIBILITIES
+  return []
 }
 
 async function comparePair(
@@ -80,12 +71,11 @@ function withVersion(
   found: readonly string[],
   { version, schema }: SubjectSchema,
   level: CompatibilityLevel,
-): Incompatibilities {
+): readonly string[] {
   const shown =
     schema.length <= MAX_SHOWN_LENGTH
       ? `'${schema}'`
       : `<truncated> '${schema.slice(0, MAX_SHOWN_LENGTH)}...'`
-  const start = [...found, `{oldSchemaVersion: ${version}}`]
-  const end = `{compatibility: '${level}'}`
-  return { messages: [...start, `{oldSchema: ${shown}}`, end], brief: [...start, end] }
+  const old = [`{oldSchemaVersion: ${version}}`, `{oldSchema: ${shown}}`]
+  return [...found, ...old, `{compatibility: '${level}'}`]
 }

@@ -48,6 +48,28 @@ function mergeRules(base: readonly Rule[] = [], overrides: readonly Rule[] = [])
   return [...base.filter(({ name }) => !names.has(name)), ...overrides]
 }
 
+/**
+ * Refuses to write with a schema that has a rule for writing, because samsa runs no rules. Confluent's serializers
+ * do the same if they lack a rule's executor.
+ *
+ * @throws RegistryError OPERATION_NOT_PERMITTED
+ */
+export function requireNoWriteRule(ruleSet: RuleSet | undefined, subject = 'the schema'): void {
+  const { domainRules = [], encodingRules = [], enableAt = 'ALL' } = ruleSet ?? {}
+  if (enableAt !== 'ALL' && enableAt !== 'CLIENT') return
+  const rule = [...domainRules, ...encodingRules].find(isRequiredForWrite)
+  if (rule === undefined) return
+  throw registryError(
+    'OPERATION_NOT_PERMITTED',
+    `${subject} has the ${rule.type} rule ${rule.name}, which samsa cannot run, so no record is written with it. Use a client that has the rule's executor, or a version without the rule`,
+  )
+}
+
+function isRequiredForWrite({ mode, disabled, kind, onFailure }: Rule): boolean {
+  if (disabled || (mode !== 'WRITE' && mode !== 'WRITEREAD')) return false
+  return kind !== 'CONDITION' || onFailure?.split(',')[0]?.trim() !== 'NONE'
+}
+
 /** @throws RegistryError INVALID_RULE_SET */
 export function checkRuleSet(ruleSet: RuleSet | undefined): void {
   const { migrationRules = [], domainRules = [], encodingRules = [] } = ruleSet ?? {}

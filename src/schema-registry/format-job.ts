@@ -1,5 +1,5 @@
 import type { Job } from '../env/threads/executor.js'
-import type { Incompatibility, SchemaFormat, SchemaSource } from './format.js'
+import type { ExplainWork, Finding, Incompatibility, SchemaFormat, SchemaSource } from './format.js'
 import type { SchemaType } from './model.js'
 
 /** An operation for a schema format to perform. */
@@ -8,12 +8,14 @@ export interface FormatWork {
   readonly work:
     | { readonly kind: 'print' | 'normalise'; readonly source: SchemaSource }
     | { readonly kind: 'compare'; readonly reader: SchemaSource; readonly writer: SchemaSource }
+    | ({ readonly kind: 'explain' } & ExplainWork)
     | { readonly kind: 'present'; readonly source: SchemaSource; readonly format: string }
 }
 
 export interface FormatResult {
   readonly text?: string | undefined
   readonly incompatibilities?: readonly Incompatibility[]
+  readonly findings?: readonly Finding[]
   /** The reason why the schema is invalid. */
   readonly invalid?: string
 }
@@ -61,6 +63,8 @@ function runOperation(format: SchemaFormat, work: FormatWork['work']): FormatRes
       return {
         incompatibilities: format.compare(work.reader, work.writer).slice(0, MAX_INCOMPATIBILITIES),
       }
+    case 'explain':
+      return { findings: format.explain(work).slice(0, MAX_INCOMPATIBILITIES) }
     case 'present':
       return { text: format.present(work.source, work.format) }
   }

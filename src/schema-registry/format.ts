@@ -1,3 +1,5 @@
+import type { Json } from '../util/json.js'
+
 /** A submitted schema with its resolved references. */
 export interface SchemaSource {
   /** The schema text, or for Protobuf optionally a Base64-encoded FileDescriptorProto. */
@@ -19,6 +21,36 @@ export interface Incompatibility {
   readonly additionalInfo?: string
 }
 
+/** The two schemas of a change, in the roles of one direction. */
+export interface ExplainWork {
+  readonly reader: SchemaSource
+  readonly writer: SchemaSource
+  /** Whether new consumers read old records. Otherwise, running consumers read new ones. */
+  readonly isReaderNew: boolean
+}
+
+/** An effect of a schema change on consumers. */
+export interface Finding {
+  /** Whether a valid record can be unreadable. Otherwise, it is read with a loss or under a condition. */
+  readonly fails: boolean
+  /** Sentences that name the field. */
+  readonly cause: string
+  /** A sentence with the edit of the new schema that avoids the effect. */
+  readonly remedy: string
+}
+
+/** Returns the words for the reader's and the writer's schema. */
+export const agesOf = (isReaderNew: boolean) =>
+  isReaderNew ? { reader: 'new', writer: 'old' } : { reader: 'old', writer: 'new' }
+
+/**
+ * Decodes the payload in a range of a buffer.
+ *
+ * @returns undefined if only the general decoder can judge it
+ * @throws Error if it is malformed
+ */
+export type RangeDecoder = (bytes: Buffer, start: number, end: number) => Json | undefined
+
 /**
  * The operations that the registry needs for Avro, JSON Schema and Protobuf. Inputs and outputs are
  * text, so that they can run in a worker.
@@ -39,6 +71,8 @@ export interface SchemaFormat {
   normalise(source: SchemaSource): string
   /** @returns why `reader` cannot read all data written with `writer`; empty if it can */
   compare(reader: SchemaSource, writer: SchemaSource): readonly Incompatibility[]
+  /** Like `compare`, in plain sentences. It also finds changes that the rules of the levels allow. */
+  explain(work: ExplainWork): readonly Finding[]
   /**
    * @param format the `format` query parameter, such as `resolved`, `ignore_extensions` or
    *   `serialized`

@@ -7,9 +7,9 @@ import {
   JobTimeoutError,
 } from '../env/threads/executor.js'
 import { ThreadExecutor } from '../env/threads/thread-executor.js'
-import type { DataWork, DecodedText } from './decoding/data-job.js'
+import type { DataWork, DecodedText, DecodeOptions } from './decoding/data-job.js'
 import type { EncodedValues, ValueWork } from './decoding/value-job.js'
-import type { Incompatibility, SchemaSource } from './format.js'
+import type { ExplainWork, Finding, Incompatibility, SchemaSource } from './format.js'
 import type { FormatResult, FormatWork } from './format-job.js'
 import type { SchemaType } from './model.js'
 import { invalidSchema, registryError } from './registry-error.js'
@@ -84,6 +84,16 @@ export class Formats {
       .incompatibilities!
   }
 
+  /** @returns the effects of a change on the consumers of one direction */
+  async explain(type: SchemaType, work: ExplainWork): Promise<readonly Finding[]> {
+    const { findings, invalid } = await this.run(formatJob, {
+      type,
+      work: { kind: 'explain', ...work },
+    })
+    if (invalid !== undefined) throw invalidSchema(invalid)
+    return findings!
+  }
+
   /** @returns undefined if this schema type has no such format */
   async present(
     type: SchemaType,
@@ -98,9 +108,9 @@ export class Formats {
     type: SchemaType,
     source: SchemaSource,
     data: readonly Buffer[],
-    withTypes = false,
+    options: DecodeOptions = {},
   ): Promise<readonly DecodedText[]> {
-    return (await this.run(dataJob, { type, source, ...concatenate(data), withTypes })).texts
+    return (await this.run(dataJob, { type, source, ...concatenate(data), ...options })).texts
   }
 
   /** Finds the payloads that do not match the schema, or whose check runs out of time or memory. */
@@ -199,7 +209,7 @@ function concatenate(payloads: readonly Buffer[]): Pick<DataWork, 'data' | 'ends
 /** Builds the cache key. Texts are not quoted, because quoting a long one takes milliseconds. */
 function keyOf({ type, work }: FormatWork): string {
   const format = work.kind === 'present' ? work.format : ''
-  const sources = work.kind === 'compare' ? [work.reader, work.writer] : [work.source]
+  const sources = 'source' in work ? [work.source] : [work.reader, work.writer]
   const texts = sources.flatMap(({ schema, references }) => [
     schema,
     String(references.length),

@@ -1,3 +1,5 @@
+export const SCHEMAS_TOPIC = '_schemas'
+
 export const SCHEMA_TYPES = ['JSON', 'PROTOBUF', 'AVRO'] as const
 export type SchemaType = (typeof SCHEMA_TYPES)[number]
 

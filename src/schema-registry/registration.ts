@@ -1,9 +1,9 @@
-import { type Incompatibilities, incompatibilities } from './compatibility.js'
+import { incompatibilities } from './compatibility.js'
 import { checkRuleSet, withSettings } from './contracts.js'
 import type { Formats } from './formats.js'
 import { yieldIfLarge } from './long-steps.js'
 import type { Config, SchemaRequest, SubjectSchema } from './model.js'
-import { IncompatibleSchemaError, registryError } from './registry-error.js'
+import { registryError } from './registry-error.js'
 import { findSame, type ParsedSchema, parseSchemaRequest } from './schema-request.js'
 import { guidOf } from './state/content.js'
 import { schemaRecord } from './state/records.js'
@@ -152,12 +152,10 @@ async function requireCompatible(
   live: readonly SubjectSchema[],
   config: Config,
 ): Promise<void> {
-  const { messages, brief } = await problemsWith(state, formats, schema, live, config)
+  const messages = await problemsWith(state, formats, schema, live, config)
   if (messages.length === 0) return
   const what = `Schema being registered is incompatible with an earlier schema for subject "${subject}"`
-  const describe = (details: readonly string[]): string =>
-    `${what}, details: [${details.join(', ')}]`
-  throw new IncompatibleSchemaError(describe(messages), describe(brief))
+  throw registryError('INCOMPATIBLE_SCHEMA', `${what}, details: [${messages.join(', ')}]`)
 }
 
 /** Returns the incompatibilities of a schema with earlier versions, under the subject's config. */
@@ -167,7 +165,7 @@ export function problemsWith(
   schema: ParsedSchema,
   earlier: readonly SubjectSchema[],
   { compatibilityLevel = 'BACKWARD', compatibilityGroup: group }: Config,
-): Promise<Incompatibilities> {
+): Promise<readonly string[]> {
   const groupOf = ({ metadata }: Pick<SubjectSchema, 'metadata'>) =>
     group === undefined ? undefined : metadata?.properties?.[group]
   const compared = earlier.filter((each) => groupOf(each) === groupOf(schema))

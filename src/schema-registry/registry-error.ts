@@ -46,17 +46,6 @@ export class RegistryError extends Error {
   }
 }
 
-export class IncompatibleSchemaError extends RegistryError {
-  /** @param brief the message without the text of the earlier schema */
-  constructor(
-    message: string,
-    readonly brief: string,
-  ) {
-    const [status, errorCode] = REGISTRY_ERRORS.INCOMPATIBLE_SCHEMA
-    super(status, errorCode, message)
-  }
-}
-
 export function registryError(
   name: RegistryErrorName,
   message: string,
@@ -64,6 +53,16 @@ export function registryError(
 ): RegistryError {
   const [status, errorCode] = REGISTRY_ERRORS[name]
   return new RegistryError(status, errorCode, message, { cause })
+}
+
+/** Returns undefined if the subject, version or schema does not exist. */
+export async function unlessAbsent<T>(lookup: Promise<T>): Promise<T | undefined> {
+  try {
+    return await lookup
+  } catch (error) {
+    if (error instanceof RegistryError && error.status === 404) return undefined
+    throw error
+  }
 }
 
 /** Clients and their tests recognize this error by its first two words. */

@@ -12,6 +12,7 @@ const FIRST_BACKOFF_MS = 1000
 /** An HTTP status, or the code of a network error. */
 type Reason = number | string
 
+const UNAUTHORIZED = 401
 const TOO_MANY_REQUESTS = 429
 /** Temporary failures of a request that had no effect. */
 const NOT_PROCESSED: readonly Reason[] = [408, TOO_MANY_REQUESTS, 'ECONNREFUSED', 'EAI_AGAIN']
@@ -41,6 +42,8 @@ interface ErrorBody {
 
 /** Sends requests to a schema registry, with a timeout and retries. */
 export class RegistryTransport {
+  /** Is added to the error if the registry requires a login. */
+  loginAdvice: string | undefined
   readonly #url: string
   readonly #headers: Readonly<Record<string, string>>
   #successes = 0
@@ -117,7 +120,8 @@ export class RegistryTransport {
     const retryAfterMs = this.#retryAfterMs(headers.get('retry-after') ?? '')
     const advice = retryAfterMs > 0 ? `; retry after ${Math.ceil(retryAfterMs / 1000)} s` : ''
     const text = `${this.#url} responded: ${message} (status ${status} for ${request}${advice})`
-    const error = new RegistryError(status, code, text)
+    const login = status === UNAUTHORIZED && this.loginAdvice ? `. ${this.loginAdvice}` : ''
+    const error = new RegistryError(status, code, text + login)
     return { error, reason: status, ...(retryAfterMs > 0 && { retryAfterMs }) }
   }
 

@@ -319,7 +319,7 @@ export class SchemaRegistry {
     const config = state.settings.effectiveConfig(name)
     const reading = { isNormal: normalize || config.normalize, isNew: true }
     const schema = await parseSchemaRequest(state, this.formats, name, sent, reading)
-    const { messages } = await problemsWith(state, this.formats, schema, earlier, config)
+    const messages = await problemsWith(state, this.formats, schema, earlier, config)
     return { isCompatible: messages.length === 0, messages }
   }
 

@@ -1,32 +1,54 @@
 import type { SchemaSource } from './format.js'
-import type { SchemaContent, SchemaReference, SchemaRequest, SubjectSchema } from './model.js'
+import type { Config, ConfigUpdate, SchemaRequest, SubjectSchema } from './model.js'
+import { fetchSource, type Referrer } from './references.js'
 import type { CompatibilityVerdict } from './registry.js'
+import { unlessAbsent } from './registry-error.js'
 import { RegistryTransport } from './registry-transport.js'
+import { contextOf, DEFAULT_CONTEXT } from './state/subject-name.js'
+import { TextCache } from './text-cache.js'
 
 /** Defaults for the fields that responses omit. */
 const BY_DEFAULT = { schemaType: 'AVRO', references: [] } as const
-/** Maximum number of direct and transitive references of one schema. */
-const MAX_REFERENCES = 1000
+/** Maximum total length of the cached schemas, in characters. */
+const MAX_CACHED_LENGTH = 16 * 1024 * 1024
 
 type Query = Readonly<Record<string, string | boolean>>
 type Version = number | 'latest'
 
-/** A client of a registry's HTTP API, with the same methods as `SchemaRegistry`. */
+/**
+ * A client of a registry's HTTP API, with the same methods as `SchemaRegistry`. A route or a parameter that only
+ * Confluent's registry has falls back to those that Karapace, Apicurio and Redpanda have too.
+ */
 export class RemoteSchemas {
   readonly #transport: RegistryTransport
+  /** The responses that never change, by path. */
+  readonly #cache = new TextCache<SubjectSchema>(MAX_CACHED_LENGTH)
 
-  /** @param url may include credentials: `http://user:password@host:8081` */
-  constructor(url: string) {
+  /**
+   * @param url may include credentials: `http://user:password@host:8081`
+   * @param loginAdvice is added to the error if the registry requires a login
+   */
+  constructor(url: string, loginAdvice?: string) {
     this.#transport = new RegistryTransport(url)
+    this.#transport.loginAdvice = loginAdvice
   }
 
-  async schemaById(id: number, { subject }: { subject?: string } = {}): Promise<SubjectSchema> {
-    const query = subject === undefined ? '' : `?subject=${encodeURIComponent(subject)}`
-    return { ...(await this.#schema(`/schemas/ids/${id}${query}`)), id }
+  /** @param options.subject selects the context. Some registries then require the id to be in that subject */
+  schemaById(id: number, { subject }: { subject?: string } = {}): Promise<SubjectSchema> {
+    const path = `/schemas/ids/${id}`
+    const hinted = `${path}${queryText({ subject: subject ?? false })}`
+    return this.#cached(hinted, async () => {
+      const hasFallback = subject !== undefined && contextOf(subject) === DEFAULT_CONTEXT
+      const found = hasFallback
+        ? ((await unlessAbsent(this.#schema(hinted))) ?? (await this.#schema(path)))
+        : await this.#schema(hinted)
+      return { ...found, id }
+    })
   }
 
   schemaByGuid(guid: string): Promise<SubjectSchema> {
-    return this.#schema(`/schemas/guids/${guid}`)
+    const path = `/schemas/guids/${guid}`
+    return this.#cached(path, () => this.#schema(path))
   }
 
   idsOfGuid(guid: string): Promise<readonly { context: string; id: number }[]> {
@@ -37,8 +59,15 @@ export class RemoteSchemas {
     return this.#transport.request('GET', `/schemas/ids/${id}/versions${queryText(query)}`)
   }
 
-  /** Reads all pages, because a registry can limit the size of each response. */
   async subjects(query: Query): Promise<readonly string[]> {
+    const found = await this.#subjectPages(query)
+    // A registry without contexts takes this prefix literally.
+    if (found.length > 0 || query.subjectPrefix !== ':*:') return found
+    return this.#subjectPages({ ...query, subjectPrefix: false })
+  }
+
+  /** Reads all pages, because a registry can limit the size of each response. */
+  async #subjectPages(query: Query): Promise<readonly string[]> {
     const all = new Set<string>()
     for (;;) {
       const offset = all.size
@@ -76,7 +105,7 @@ export class RemoteSchemas {
 
   async compatibility(
     subject: string,
-    version: Version | undefined,
+    version: Version,
     schema: SchemaRequest,
     query: Query,
   ): Promise<CompatibilityVerdict> {
@@ -97,26 +126,47 @@ export class RemoteSchemas {
     return this.#transport.request('DELETE', `${subjectPath(subject)}${queryText(query)}`)
   }
 
-  /** Resolves the references, dependencies first. */
-  async source({ schema, references }: SchemaContent): Promise<SchemaSource> {
-    const found = new Map<string, string>()
-    await this.#collect(references, found)
-    return { schema, references: [...found].map(([name, text]) => ({ name, schema: text })) }
+  /** Returns the effective settings of a subject, or the global ones. */
+  async config(subject?: string, query: Query = {}): Promise<Config> {
+    const own =
+      subject === undefined
+        ? undefined
+        : await unlessAbsent(
+            this.#transport.request<Config>('GET', `${configPath(subject)}${queryText(query)}`),
+          )
+    if (own?.compatibilityLevel !== undefined) return own
+    return { ...(await this.#transport.request<Config>('GET', configPath())), ...own }
   }
 
-  async #collect(references: readonly SchemaReference[], found: Map<string, string>) {
-    for (const { name, subject, version } of references) {
-      if (found.has(name) || found.size >= MAX_REFERENCES) continue
-      const schema = await this.version(subject, version, { deleted: true })
-      await this.#collect(schema.references, found)
-      found.set(name, schema.schema)
-    }
+  /** Changes only the compatibility level. */
+  updateConfig(subject: string | undefined, update: ConfigUpdate): Promise<unknown> {
+    const body = { compatibility: update.compatibilityLevel }
+    return this.#transport.request('PUT', configPath(subject), body)
+  }
+
+  /** Returns a schema with all its references. */
+  source(schema: Referrer & { subject?: string }): Promise<SchemaSource> {
+    return fetchSource(schema.subject ?? '', schema, ({ subject, version }) => {
+      const load = () => this.version(subject, version, { deleted: true })
+      return version > 0 ? this.#cached(versionsPath(subject, version), load) : load()
+    })
+  }
+
+  async #cached(path: string, load: () => Promise<SubjectSchema>): Promise<SubjectSchema> {
+    const known = this.#cache.get(path)
+    if (known !== undefined) return known
+    const found = await load()
+    this.#cache.set(path, found, found.schema.length)
+    return found
   }
 
   async #schema(path: string): Promise<SubjectSchema> {
     return { ...BY_DEFAULT, ...(await this.#transport.request<SubjectSchema>('GET', path)) }
   }
 }
+
+const configPath = (subject?: string): string =>
+  subject === undefined ? '/config' : `/config/${encodeURIComponent(subject)}`
 
 const subjectPath = (subject: string): string => `/subjects/${encodeURIComponent(subject)}`
 

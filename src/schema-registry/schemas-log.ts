@@ -18,11 +18,10 @@ import {
   recordsOf,
 } from '../protocol/records/index.js'
 import { yieldIfLarge } from './long-steps.js'
+import { SCHEMAS_TOPIC } from './model.js'
 import { SchemasPartition } from './schemas-partition.js'
 import type { RegistryRecord } from './state/records.js'
 import { SchemaState } from './state/schema-state.js'
-
-export const SCHEMAS_TOPIC = '_schemas'
 
 /**
  * The producer id that all samsa registries share: `samsa` in ASCII, which Kafka never reaches when

@@ -348,11 +348,19 @@ function describeToken(token: string): string {
 export function printJson(json: Json, sortKeys = false): string {
   if (isArray(json)) return `[${json.map((item) => printJson(item, sortKeys)).join(',')}]`
   if (!isObject(json)) return json instanceof JsonNumber ? json.text : JSON.stringify(json)
-  const keys = sortKeys ? [...json.keys()].sort() : [...json.keys()]
-  const print = (key: string): string =>
-    `${JSON.stringify(key)}:${printJson(json.get(key)!, sortKeys)}`
-  return `{${keys.map(print).join(',')}}`
+  let members = ''
+  for (const key of sortKeys ? [...json.keys()].sort() : json.keys()) {
+    members += `${members === '' ? '' : ','}${quoted(key)}:${printJson(json.get(key)!, sortKeys)}`
+  }
+  return `{${members}}`
 }
+
+/** Text that needs no escapes. Testing for it is faster than `JSON.stringify`. */
+const PLAIN_TEXT = /^[ !#-[\]-~]*$/
+
+/** Returns the JSON of a string. */
+export const quoted = (text: string): string =>
+  PLAIN_TEXT.test(text) ? `"${text}"` : JSON.stringify(text)
 
 /** Puts each member on its own line and changes only whitespace. Returns invalid JSON unchanged. */
 export function indentJson(text: string, options?: JsonOptions): string {

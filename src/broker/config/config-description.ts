@@ -8,7 +8,7 @@ import { Config } from '../../metadata/config/config.js'
 import type { ConfigTable, ConfigType } from '../../metadata/config/config-def.js'
 import { documentationOf } from '../../metadata/config/documentation.js'
 import { groupConfigs, STREAMS_ASSIGNOR } from '../../metadata/config/group-configs.js'
-import { ConfigResourceType } from '../../metadata/config/resource.js'
+import { ConfigResourceType, SAMSA_MARKER } from '../../metadata/config/resource.js'
 import {
   brokerConfigSynonyms,
   type GroupConfigName,
@@ -106,6 +106,8 @@ export class ConfigDescription {
     const requested = new Set(configurationKeys)
     const all = this.#all(resourceType, resourceName)
     const entries = requested.size === 0 ? all : all.filter(({ name }) => requested.has(name))
+    if (resourceType === ConfigResourceType.BROKER && requested.has(SAMSA_MARKER))
+      entries.push(entryOf(SAMSA_MARKER, 'true', undefined, [], true))
     return entries.map((entry) => ({
       ...entry,
       synonyms: includeSynonyms ? entry.synonyms : [],

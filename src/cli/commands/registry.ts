@@ -80,7 +80,7 @@ function withLocalBroker(form: CommandForm): CommandForm {
 /** Commands that delete records, offsets, schemas or access rights. */
 const DELETING = /^(\w+ delete|topics (purge|trim)|groups (reset|commit)|brokers remove)$/
 const WRITING =
-  /^(produce|import|generate|resend|brokers empty|\w+ (create|register|add-partitions|alter|set|unset))$/
+  /^(produce|import|generate|resend|brokers empty|\w+ (create|register|add-partitions|alter|set|set-level|unset))$/
 /** Commands that change configs, and the configs that can then delete records. */
 const CONFIGURING = /^(topics alter|configs (set|unset))$/
 const CLEANUP_CONFIG = /retention|cleanup\.policy/

@@ -2,50 +2,99 @@ import { absolutePath } from '../../env/disk/absolute-path.js'
 import { readNamedFile } from '../../env/disk/host-files.js'
 import { silentLogger } from '../../env/logger.js'
 import { systemClocks } from '../../env/time/clock.js'
+import { ConfigResourceType, SAMSA_MARKER } from '../../metadata/config/resource.js'
+import { ErrorCode } from '../../protocol/errors.js'
+import { once } from '../../protocol/once.js'
+import {
+  DescribeConfigsRequest,
+  DescribeConfigsResponse,
+} from '../../protocol/schema/describe-configs.js'
+import { requireNoOtherWriter } from '../../schema-registry/administration.js'
 import { Formats } from '../../schema-registry/formats.js'
+import { SCHEMAS_TOPIC } from '../../schema-registry/model.js'
 import { SchemaRegistry } from '../../schema-registry/registry.js'
-import { RemoteSchemas } from '../../schema-registry/remote-schemas.js'
+import type { Registry } from '../../schema-registry/review.js'
 import { textOf } from '../../util/text.js'
 import type { Value } from '../parsing/options.js'
-import { UsageError } from '../parsing/usage.js'
 import type { CommandContext } from './command.js'
+import { readClientConfig } from './command-config.js'
+import { remoteRegistry } from './registry-address.js'
 
-/** The schemas of the registry at `--schema-registry`, or else those in the `_schemas` topic. */
-export interface SchemaStore {
-  readonly schemas: SchemaRegistry | RemoteSchemas
-  /** The caller must close this. */
-  readonly formats: Formats
+/** The registry of `--schema-registry` or of `--command-config`, or else the `_schemas` topic. */
+export interface SchemaStore extends Registry {
+  readonly isRemote: boolean
+  /** Tests whether the registry can have any schemas. It requests no topic by name, which ACLs could deny. */
+  mayHaveSchemas(): Promise<boolean>
+  /** @throws Error if the cluster's registry is in an unknown place */
+  requireRegistry(): Promise<void>
+  /** @throws Error also if another registry owns the `_schemas` topic */
+  requireWritable(): Promise<void>
 }
 
-/** @throws UsageError for an invalid URL */
-export async function openSchemaStore(
-  call: CommandContext<{ 'schema-registry'?: Value }>,
-): Promise<SchemaStore> {
-  const url = call.value('schema-registry')
-  if (url !== undefined)
-    return { schemas: new RemoteSchemas(registryUrl(url)), formats: new Formats() }
+const DESCRIBE_CONFIGS_VERSION = 4
+
+type StoreCall = CommandContext<{ 'schema-registry'?: Value }>
+
+/** The caller must close the store's `formats`. @throws UsageError for an invalid URL */
+export async function openSchemaStore(call: StoreCall): Promise<SchemaStore> {
+  const config = call.value('command-config')
+  const properties = config === undefined ? new Map<string, string>() : readClientConfig(config)
+  const remote = remoteRegistry(properties, call.value('schema-registry'))
+  if (remote !== undefined) {
+    const exists = async (): Promise<void> => {}
+    return {
+      schemas: remote,
+      formats: new Formats(),
+      isRemote: true,
+      mayHaveSchemas: async () => true,
+      requireRegistry: exists,
+      requireWritable: exists,
+    }
+  }
   const { brokers } = await call.kafka()
   const options = { brokers: () => brokers, clocks: systemClocks, logger: silentLogger }
   const schemas = new SchemaRegistry(options)
-  return { schemas, formats: schemas.formats }
+  const mayHaveSchemas = once(async () => {
+    const topics = await brokers.withFailover(() => brokers.topics())
+    return topics.some(({ name }) => name === SCHEMAS_TOPIC)
+  })
+  const requireRegistry = once(async () => {
+    if (!(await mayHaveSchemas())) await requireSamsa(call)
+  })
+  return {
+    schemas,
+    formats: schemas.formats,
+    isRemote: false,
+    mayHaveSchemas,
+    requireRegistry,
+    requireWritable: () => requireRegistry().then(() => requireNoOtherWriter(brokers)),
+  }
 }
 
-/** @throws UsageError */
-export function registryUrl(text: string, option = '--schema-registry'): string {
-  const url = text.includes('://')
-    ? text
-    : `http://${/^\d+$/.test(text) ? '127.0.0.1:' : ''}${text}`
-  // The text may contain a password.
-  if (!/^https?:/i.test(url) || !URL.canParse(url)) {
-    throw new UsageError(`${option}: expected a URL such as http://localhost:8081`)
+/** Only samsa's registry would read a new `_schemas` topic. */
+async function requireSamsa(call: StoreCall): Promise<void> {
+  if (await call.findControlApi()) return
+  const { brokers } = await call.kafka()
+  const nodeId = brokers.nodeIds[0]!
+  const resource = {
+    resourceType: ConfigResourceType.BROKER,
+    resourceName: String(nodeId),
+    configurationKeys: [SAMSA_MARKER],
   }
-  const { username, password } = new URL(url)
-  try {
-    decodeURIComponent(`${username}:${password}`)
-  } catch {
-    throw new UsageError(`${option}: percent-encode the user and the password; write % as %25`)
-  }
-  return url
+  const { results } = await brokers
+    .broker(nodeId)
+    .send(DescribeConfigsRequest, DescribeConfigsResponse, DESCRIBE_CONFIGS_VERSION, {
+      resources: [resource],
+    })
+  const { errorCode, configs } = results[0]!
+  if (configs.some(({ name }) => name === SAMSA_MARKER)) return
+  const fact =
+    errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED
+      ? `shows you neither a ${SCHEMAS_TOPIC} topic nor its broker configs`
+      : `is not samsa, and has no ${SCHEMAS_TOPIC} topic`
+  throw new Error(
+    `the cluster ${fact}, so its schema registry is unknown. Specify it with --schema-registry URL, or with schema.registry.url in --command-config`,
+  )
 }
 
 /** @throws Error that names the file */

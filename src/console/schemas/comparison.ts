@@ -1,5 +1,9 @@
-import type { SubjectSchema } from '../../schema-registry/model.js'
-import type { SchemaRegistry } from '../../schema-registry/registry.js'
+import type { SchemaContent, SubjectSchema } from '../../schema-registry/model.js'
+import type { CompatibilityVerdict, SchemaRegistry } from '../../schema-registry/registry.js'
+import { unlessAbsent } from '../../schema-registry/registry-error.js'
+import { reviewChange, reviewedVersion, reviewSubject } from '../../schema-registry/review.js'
+import type { Reading } from '../../schema-registry/review-model.js'
+import { reviewLines } from '../../schema-registry/review-text.js'
 import { indentJson } from '../../util/json.js'
 import { exceedsValues } from '../../util/json-size.js'
 
@@ -18,10 +22,10 @@ export interface DiffChunk {
 
 export interface SchemaComparison {
   readonly changes: readonly DiffChunk[]
-  /** Reasons why the new schema cannot read data written with the old one; empty if it can. */
-  readonly backward: readonly string[]
-  /** Reasons why the old schema cannot read data written with the new one; empty if it can. */
-  readonly forward: readonly string[]
+  /** Whether new consumers can read old records. */
+  readonly backward: Reading
+  /** Whether running consumers can read new records. */
+  readonly forward: Reading
 }
 
 /** Formats a schema for display. */
@@ -36,39 +40,38 @@ export async function comparison(
   older: SubjectSchema,
   newer: SubjectSchema,
 ): Promise<SchemaComparison> {
+  const [old, edited] = [
+    await reviewedVersion(registry, older),
+    await reviewedVersion(registry, newer),
+  ]
+  const { comparisons } = await reviewChange(registry.formats, edited, [old], 'FULL')
+  const { backward, forward } = comparisons[0]!
   return {
     changes: await changedLines(formatSchema(older), formatSchema(newer)),
-    backward: await incompatibilities(registry, newer, older),
-    forward: await incompatibilities(registry, older, newer),
+    backward,
+    forward,
   }
 }
 
-/** Returns the reasons why `reader` cannot read all data written with `writer`. */
-async function incompatibilities(
+/** Returns the sentences of `samsa schemas check`. @throws RegistryError if the schema is invalid */
+export async function checkSchema(
   registry: SchemaRegistry,
-  reader: SubjectSchema,
-  writer: SubjectSchema,
-): Promise<readonly string[]> {
-  if (reader.schemaType !== writer.schemaType) {
-    return [`The schema types differ: ${writer.schemaType} and ${reader.schemaType}`]
+  subject: string,
+  content: SchemaContent,
+): Promise<CompatibilityVerdict> {
+  const { formats } = registry
+  const source = await registry.source({ ...content, subject })
+  await formats.print(content.schemaType, source)
+  const edited = { name: 'this schema', schemaType: content.schemaType, source }
+  const review = await unlessAbsent(reviewSubject({ schemas: registry, formats }, subject, edited))
+  if (review === undefined) {
+    const messages = [
+      `The schema is valid. Nothing was compared, because the subject ${subject} is new.`,
+    ]
+    return { isCompatible: true, messages }
   }
-  const [to, from] = await Promise.all([registry.source(reader), registry.source(writer)])
-  const found = await registry.formats.compare(reader.schemaType, to, from)
-  const versions = { reader: reader.version, writer: writer.version }
-  return found.map(({ description }) => withVersions(description, versions))
+  return { isCompatible: review.isCompatible, messages: reviewLines(review).filter(Boolean) }
 }
-
-/** Replaces `the {reader} schema` and `the {writer} schema` with version numbers, such as `version 2`. */
-export const withVersions = (
-  description: string,
-  versions: Readonly<Record<'reader' | 'writer', number>>,
-): string =>
-  description
-    .replace(/(t)he \{reader\} schema/gi, (_, t) => `${versionAs(t)} ${versions.reader}`)
-    .replace(/(t)he \{writer\} schema/gi, (_, t) => `${versionAs(t)} ${versions.writer}`)
-
-/** @param first first letter of the replaced phrase, whose case is preserved */
-const versionAs = (first: string): string => (first === 'T' ? 'Version' : 'version')
 
 export async function changedLines(
   older: string,

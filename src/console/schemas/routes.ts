@@ -5,13 +5,14 @@ import { schemaSerializer } from '../../record-io/schemas/schema-serializer.js'
 import { parseReference, requireNoOtherWriter } from '../../schema-registry/administration.js'
 import {
   SCHEMA_TYPES,
-  type SchemaRequest,
+  type SchemaContent,
   type SubjectSchema,
 } from '../../schema-registry/model.js'
 import type { SchemaRegistry } from '../../schema-registry/registry.js'
 import { RegistryError } from '../../schema-registry/registry-error.js'
+import { registerReviewed } from '../../schema-registry/review.js'
 import type { ConsoleContext } from '../context.js'
-import { comparison, formatSchema, type SchemaComparison } from './comparison.js'
+import { checkSchema, comparison, formatSchema, type SchemaComparison } from './comparison.js'
 import type { ExampleGenerator } from './example.js'
 import { subjectDetail, subjectsOverview } from './overview.js'
 
@@ -91,7 +92,9 @@ const changeRoutes = (): readonly Route<ConsoleContext>[] => [
     handle: ({ context, params, body }) =>
       withRegistry(context, async (registry) => {
         await requireNoOtherWriter(context.brokers())
-        const { id, version } = await registry.register(params.subject!, await requestOf(body))
+        const store = { schemas: registry, formats: registry.formats }
+        const content = await requestOf(body)
+        const { id, version } = await registerReviewed(store, params.subject!, content)
         return { id, version }
       }),
   }),
@@ -101,7 +104,7 @@ const changeRoutes = (): readonly Route<ConsoleContext>[] => [
     body: NewSchema,
     handle: ({ context, params, body }) =>
       withRegistry(context, async (registry) =>
-        registry.compatibility(params.subject!, undefined, await requestOf(body)),
+        checkSchema(registry, params.subject!, await requestOf(body)),
       ),
   }),
   // Deletes one version, or the whole subject.
@@ -135,7 +138,7 @@ const changeRoutes = (): readonly Route<ConsoleContext>[] => [
   }),
 ]
 
-const requestOf = ({ references, ...schema }: Of<typeof NewSchema>): Promise<SchemaRequest> =>
+const requestOf = ({ references, ...schema }: Of<typeof NewSchema>): Promise<SchemaContent> =>
   withBadRequestErrors(() => {
     if (schema.schema.length + references.length > MAX_SCHEMA_MIB * 2 ** 20) {
       throw new TypeError(`The schema exceeds the limit of ${MAX_SCHEMA_MIB} MiB`)

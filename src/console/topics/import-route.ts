@@ -28,11 +28,9 @@ import {
   checkExportedSchemas,
   type ExportedSchema,
 } from '../../record-io/schemas/exported-schemas.js'
-import {
-  type SchemaSerializer,
-  schemaSerializer,
-} from '../../record-io/schemas/schema-serializer.js'
-import { serializedSource } from '../../record-io/schemas/serialized-source.js'
+import { schemaSerializer } from '../../record-io/schemas/schema-serializer.js'
+import { topicSubject } from '../../record-io/schemas/topic-schemas.js'
+import { TopicSerializers } from '../../record-io/schemas/topic-serializers.js'
 import { objectAt } from '../../record-io/values/record-seed.js'
 import { refuseExpiries } from '../../record-io/write/expiry.js'
 import { importCommand } from '../../record-io/write/import-command.js'
@@ -66,6 +64,7 @@ const FileRequest = object(
     resume: text(),
     options: mapOf(either(text(), integer())),
     valueSubject: text(),
+    skipSchemas: flag(),
   },
 )
 
@@ -145,22 +144,23 @@ async function importFile(
     const convertsTimes = (given.timestampUnit ?? given.dateOrder) !== undefined
     decision.layout = description
     decision.hasRecordLines =
-      syntax === 'jsonl' && rows === 'records' && !convertsTimes && !serializer
+      syntax === 'jsonl' && rows === 'records' && !convertsTimes && !serializer && !serializers.key
   }
-  const serializer = await serializerOf(context, body.valueSubject)
-  const open = (isPreview: boolean): RecordSource =>
+  const read = (more: Partial<FileOptions>): RecordSource =>
     recordFile(content, body.name, () => topic, {
       ...given,
-      decodesAvro: serializer !== undefined,
-      hasSchema: serializer !== undefined,
-      isPreview,
+      decodesAvro: body.valueSubject !== undefined,
       advise,
-      onLayout,
       limits: FILE_LIMITS,
+      ...more,
     })
+  const serializers = await importSerializers(context, topic, read({}), body)
+  const { value: serializer } = serializers
+  const open = (isPreview: boolean): RecordSource =>
+    read({ hasSchema: serializer !== undefined, isPreview, onLayout })
   try {
     const rows = cancellable(open(false), signal)
-    const source = serializer ? serializedSource(rows, serializer) : rows
+    const source = serializers.apply(rows)
     const result = await importRecords(
       context,
       topic,
@@ -170,6 +170,7 @@ async function importFile(
     )
     return { ...result, ...decision, preview: await previewOf(open(true)) }
   } catch (error) {
+    serializers.explain(error, 'To write plain text on purpose, select Skip schemas')
     if (!(error instanceof ReadingError) || !body.dryRun) throw error
     const readings = error.readings.map(({ action, options }) => ({
       action,
@@ -179,17 +180,24 @@ async function importFile(
   }
 }
 
-/** @throws HttpError if the subject does not exist */
-async function serializerOf(
+/** @throws HttpError if the subject does not exist, or has a rule for writing */
+async function importSerializers(
   context: ConsoleContext,
-  subject: string | undefined,
-): Promise<SchemaSerializer | undefined> {
-  if (subject === undefined) return undefined
+  topic: string,
+  rows: RecordSource,
+  { valueSubject, skipSchemas }: Of<typeof FileRequest>,
+): Promise<TopicSerializers> {
   const registry = await context.schemas()
   try {
-    return await schemaSerializer(registry, registry.formats, { subject })
+    return await TopicSerializers.open(rows, async (part) => {
+      const named = part === 'value' ? valueSubject : undefined
+      const subject = named ?? (skipSchemas ? undefined : await topicSubject(registry, topic, part))
+      if (subject === undefined) return undefined
+      const open = () => schemaSerializer(registry, registry.formats, { subject })
+      return { isNamed: named !== undefined, open }
+    })
   } catch (error) {
-    throw error instanceof RegistryError && error.status === 404
+    throw error instanceof RegistryError && error.status < 500
       ? badRequest(error.message, error)
       : error
   }

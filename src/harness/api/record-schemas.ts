@@ -10,25 +10,13 @@ import { plainValue } from '../../record-io/values/exact-records.js'
 import type { RecordSeed } from '../../record-io/values/record-seed.js'
 import { isBytes, jsonTextOf } from '../../record-io/values/seed-value.js'
 import type { SchemaRegistry } from '../../schema-registry/registry.js'
-import { RegistryError } from '../../schema-registry/registry-error.js'
 import { isArray, isObject, type Json, parseJson } from '../../util/json.js'
 
 /** Maximum number of records in one decoding job. */
 const CHUNK_RECORDS = 2000
 
-export async function hasSubject(registry: SchemaRegistry, subject: string): Promise<boolean> {
-  try {
-    await registry.versions(subject)
-    return true
-  } catch (error) {
-    if (error instanceof RegistryError && error.status === 404) return false
-    throw error
-  }
-}
-
 /**
  * Serializes the keys or the values of records. Null and bytes are unchanged.
- * @param onInvalidText if set, a string that does not match the schema is reported and left unchanged
  * @throws TypeError that names the record, or RegistryError
  */
 export async function serializeRecords(
@@ -37,39 +25,25 @@ export async function serializeRecords(
   part: 'key' | 'value',
   records: readonly RecordSeed[],
   onWarning: (message: string) => void,
-  onInvalidText?: () => void,
 ): Promise<readonly RecordSeed[]> {
-  const serializer = await schemaSerializer(registry, registry.formats, schema)
   const result = records.map((record) => ({ ...record }))
   const pending = result
     .map((record, i) => ({ record, at: `records[${i}].${part}` }))
     .filter(({ record }) => !isBytes(record[part]))
-
-  /** Returns false, and changes no record, if the batch has a tolerated invalid string. */
-  const trySerialize = async (batch: typeof pending): Promise<boolean> => {
-    try {
-      const values = await serializer.serialize(
-        batch.map(({ record, at }) => jsonTextOf(at, record[part], '-0')),
-        (i, warning) => onWarning(`${batch[i]!.at}: ${warning}`),
-      )
-      for (const [i, { record }] of batch.entries()) record[part] = values[i]!
-      return true
-    } catch (error) {
-      if (!(error instanceof InvalidValueError)) throw error
-      const { record, at } = batch[error.index]!
-      if (onInvalidText !== undefined && typeof record[part] === 'string') return false
-      const message = `${at} does not match subject ${schema.subject}: ${error.message}`
-      throw new TypeError(message, { cause: error })
-    }
+  if (pending.length === 0) return records
+  const serializer = await schemaSerializer(registry, registry.formats, schema)
+  try {
+    const values = await serializer.serialize(
+      pending.map(({ record, at }) => jsonTextOf(at, record[part], '-0')),
+      (i, warning) => onWarning(`${pending[i]!.at}: ${warning}`),
+    )
+    for (const [i, { record }] of pending.entries()) record[part] = values[i]!
+    return result
+  } catch (error) {
+    if (!(error instanceof InvalidValueError)) throw error
+    const message = `${pending[error.index]!.at} does not match subject ${schema.subject}: ${error.message}. To write it without the schema, pass bytes`
+    throw new TypeError(message, { cause: error })
   }
-
-  const areAllValid = await trySerialize(pending)
-  if (areAllValid) return result
-  for (const each of pending) {
-    const isValid = await trySerialize([each])
-    if (!isValid) onInvalidText?.()
-  }
-  return result
 }
 
 /** Adds `decodedKey` and `decodedValue` to the records of a topic that reference a schema. */

@@ -43,7 +43,7 @@ export type SchemaSelector =
   | string
   | { readonly subject: string; readonly version?: number; readonly message?: string }
 
-/** The schemas with which a topic handle produces (default: those of the topic's seed). Null selects none. */
+/** The schemas with which a topic handle produces (default: those of the topic's seed, or else `TOPIC-key` and `TOPIC-value`). Null selects none. */
 export interface TopicSchemas {
   readonly keySchema?: SchemaSelector | null | undefined
   readonly valueSchema?: SchemaSelector | null | undefined

@@ -8,6 +8,7 @@ import type { LocalBrokers } from '../../observe/local-broker.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import { checkRecord, objectAt, type RecordSeed } from '../../record-io/values/record-seed.js'
 import type { LazyRegistry } from '../../schema-registry/lazy-registry.js'
+import { unlessAbsent } from '../../schema-registry/registry-error.js'
 import { IncompleteResultError } from '../checks/incomplete-result-error.js'
 import { RECORD_QUERY, type UsageChecks } from '../checks/usage-checks.js'
 import { SeedLoader } from '../seed/seed-loader.js'
@@ -86,7 +87,7 @@ export class TestTopic extends InspectedTopic implements TestedTopic {
   /** Adds the decoded keys and values to records of this topic. */
   async decode<R extends RecordView>(records: readonly R[]): Promise<readonly R[]> {
     const { schemas, logger } = this.options.instruments
-    if (!this.options.running().services.metadata.topicsByName.has(SCHEMAS_TOPIC)) return records
+    if (!this.#hasRegistry) return records
     const { decodeRecords } = await import('./record-schemas.js')
     return decodeRecords({ schemas: () => schemas.get(), logger }, this.name, records)
   }
@@ -129,25 +130,25 @@ export class TestTopic extends InspectedTopic implements TestedTopic {
   ): Promise<readonly RecordSeed[]> {
     const { schemas, seededSchemas, instruments } = this.options
     const option = `${part}Schema` as const
-    const isSeeded = schemas[option] === undefined
-    const selected = isSeeded ? seededSchemas()?.[option] : schemas[option]
-    if (selected === undefined || selected === null) return records
+    const isImplied = schemas[option] === undefined
+    const given = isImplied ? seededSchemas()?.[option] : schemas[option]
+    const selected = given === undefined ? `${this.name}-${part}` : given
+    if (selected === null || (isImplied && !this.#hasRegistry)) return records
     const schema = typeof selected === 'string' ? { subject: selected } : selected
     if (typeof objectAt(option, schema, ['subject', 'version', 'message']).subject !== 'string') {
       throw new TypeError(`${option}.subject must be a subject name`)
     }
-    // Tests write text to a topic with a schema to provoke a deserialization error.
-    const warn = (): void =>
-      instruments.checks.warn(
-        `A string ${part} for topic ${this.name} does not match subject ${schema.subject}, and is written as plain text. Pass an object to serialize it, or bytes to avoid this warning`,
-      )
-    const { hasSubject, serializeRecords } = await import('./record-schemas.js')
+    const { serializeRecords } = await import('./record-schemas.js')
     const registry = await instruments.schemas.get()
-    // A restore or a deletion may have removed the subject that a seed specified.
-    if (isSeeded && !(await hasSubject(registry, schema.subject))) return records
+    // A restore or a deletion may also have removed the subject that a seed specified.
+    if (isImplied && !(await unlessAbsent(registry.versions(schema.subject)))) return records
     const onWarning = (message: string): void =>
       instruments.checks.warn(`Topic ${this.name}, ${message}`)
-    return serializeRecords(registry, schema, part, records, onWarning, isSeeded ? warn : undefined)
+    return serializeRecords(registry, schema, part, records, onWarning)
+  }
+
+  get #hasRegistry(): boolean {
+    return this.options.running().services.metadata.topicsByName.has(SCHEMAS_TOPIC)
   }
 
   async #check(method: string, query: RecordQuery): Promise<void> {

@@ -16,6 +16,7 @@ import { topicConfigs } from '../../metadata/config/topic-configs.js'
 import { requireTopicName } from '../../metadata/topic-name.js'
 import type { SchemaSource } from '../../schema-registry/format.js'
 import type { SchemaContent } from '../../schema-registry/model.js'
+import { sourceOf } from '../../schema-registry/references.js'
 import { errorAt, invalidKey, problemError } from '../../util/key-path.js'
 import { releaseSettings } from '../faults/release-versions.js'
 import { bindingsOf } from '../options/acl-rule.js'
@@ -81,7 +82,7 @@ export async function checkProjectSeed(
   for (const [topic, each] of Object.entries(seed.topics ?? {})) {
     checkAt(`topics.${topic}`, () => requireTopicName(topic))
     for (const key of ['keySchema', 'valueSchema'] as const) {
-      checkAt(`topics.${topic}.${key}`, () => checkSubjectName(each?.[key], subjects))
+      checkAt(`topics.${topic}.${key}`, () => checkSubjectName(each?.[key] ?? undefined, subjects))
     }
     for (const [name, value] of configTexts(each?.configs ?? {})) {
       checkAt(`topics.${topic}.configs.${name}`, () => checkTopicConfig(table, name, value))
@@ -111,11 +112,11 @@ function checkTopicConfig(table: ConfigTable, name: string, value: string): void
 /** Parses each schema, unless it refers to a version that only the registry can identify. */
 async function checkSchemas(subjects: SubjectSeeds): Promise<void> {
   const { formatJob } = await import('../../schema-registry/thread-jobs.js')
-  const latest = new Map<string, SchemaSource | undefined>()
+  const latest = new Map<string, SchemaContent>()
   for (const [subject, { versions = [] }] of Object.entries(subjects)) {
     for (const [i, content] of versions.map(schemaContent).entries()) {
-      const source = sourceOf(content, latest)
-      latest.set(subject, source)
+      const source = seededSource(subject, content, latest)
+      latest.set(subject, content)
       if (source === undefined) continue
       const work = { kind: 'print', source } as const
       const { invalid } = await formatJob.run({ type: content.schemaType, work })
@@ -125,18 +126,18 @@ async function checkSchemas(subjects: SubjectSeeds): Promise<void> {
   }
 }
 
-function sourceOf(
-  { schema, references }: SchemaContent,
-  latest: ReadonlyMap<string, SchemaSource | undefined>,
+function seededSource(
+  referrer: string,
+  content: SchemaContent,
+  latest: ReadonlyMap<string, SchemaContent>,
 ): SchemaSource | undefined {
-  const found = new Map<string, SchemaSource['references'][number]>()
-  for (const { name, subject, version } of references) {
+  let isComplete = true
+  const source = sourceOf(referrer, content, ({ subject, version }) => {
     const target = version === LATEST_VERSION ? latest.get(subject) : undefined
-    if (target === undefined) return undefined
-    for (const each of target.references) found.set(each.name, each)
-    found.set(name, { name, schema: target.schema })
-  }
-  return { schema, references: [...found.values()] }
+    isComplete &&= target !== undefined
+    return target ?? { schema: '', references: [] }
+  })
+  return isComplete ? source : undefined
 }
 
 function checkAt(key: string, check: () => unknown): void {

@@ -52,7 +52,7 @@ export function checkGenerate(
     throw invalidKey(`${topicAt}.keySchema`, 'requires keyField for generated records')
   }
   if (randomSeed !== undefined) requireRange(`${at}.randomSeed`, randomSeed, 0, MAX_RANDOM_SEED)
-  if (template === undefined && topic.valueSchema === undefined) {
+  if (template === undefined && !topic.valueSchema) {
     throw invalidKey(at, 'requires a template, or a subject as the valueSchema of the topic')
   }
   if (startTime !== undefined && startTime !== 'now' && timestampMs(startTime) === undefined) {

@@ -1,5 +1,5 @@
 import { schemaTypeOfFile } from '../../schema-registry/file-type.js'
-import type { SchemaReference, SchemaType } from '../../schema-registry/model.js'
+import type { SchemaContent, SchemaReference, SchemaType } from '../../schema-registry/model.js'
 import { importsOf, topLevelAvroNames } from '../../schema-registry/schema-imports.js'
 import { errorAt, type Problem, withKeyName } from '../../util/key-path.js'
 import { textOf } from '../../util/text.js'
@@ -29,11 +29,15 @@ export class SchemaFiles {
   readonly #imported = new Map<string, string>()
   readonly #texts = new Map<string, string | undefined>()
 
-  /** @param directory the prefix of relative paths */
+  /**
+   * @param directory the prefix of relative paths
+   * @param protoPaths further directories of Protobuf imports, which are searched first
+   */
   constructor(
     subjects: SubjectSeeds,
     private readonly directory: string,
     private readonly storage: SeedStorage,
+    private readonly protoPaths: readonly string[] = [],
   ) {
     this.#declared = new Map(Object.entries(subjects))
     for (const [subject, { versions = [] }] of this.#declared) {
@@ -52,6 +56,24 @@ export class SchemaFiles {
       }
     }
     return Object.fromEntries(this.#resolved)
+  }
+
+  /**
+   * Finds the imports of one file that the caller has read.
+   *
+   * @param provided the imports that need no file
+   * @returns its references, and the subjects of all imported files
+   * @throws TypeError that names the file
+   */
+  async resolveFile(
+    file: string,
+    { schema, schemaType }: Pick<SchemaContent, 'schema' | 'schemaType'>,
+    provided: readonly string[],
+  ): Promise<{ references: readonly SchemaReference[]; subjects: SubjectSeeds }> {
+    const path = pathIn(this.directory, file)
+    this.#texts.set(path, schema)
+    const { references = [] } = await this.#load(path, { schemaType }, [], provided)
+    return { references, subjects: Object.fromEntries(this.#resolved) }
   }
 
   /** Adds the schema's file to a problem with a subject, or with one of its versions. */
@@ -93,6 +115,7 @@ export class SchemaFiles {
     path: string,
     given: Omit<SchemaSeed, 'schema'>,
     importers: readonly string[],
+    provided: readonly string[] = [],
   ): Promise<SchemaSeed> {
     const schema = this.#text(path)
     if (schema === undefined) throw new TypeError(`${path}: no such file`)
@@ -100,6 +123,7 @@ export class SchemaFiles {
     if (given.references !== undefined) return { schema, schemaType, references: given.references }
     const references: SchemaReference[] = []
     for (const name of await importsOf(schemaType, schema)) {
+      if (provided.includes(name)) continue
       if (schemaType === 'JSON' && ABSOLUTE_URI.test(name)) continue
       // The registry reports a name that nothing defines.
       const found = this.#find(schemaType, name, path)
@@ -169,7 +193,7 @@ export class SchemaFiles {
       root = directoryOf(root.slice(0, -1))
       roots.push(root)
     }
-    return roots
+    return [...this.protoPaths.map((each) => `${each}/`), ...roots]
   }
 
   /** Avro has no import statement, so this searches the seed's files, and then the importer's directory. */

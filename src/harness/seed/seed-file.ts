@@ -197,8 +197,8 @@ function topicFile(
 ): RecordSource {
   return recordFile(content, path, () => name, {
     ...topic,
-    decodesAvro: topic.valueSchema !== undefined,
-    hasSchema: topic.valueSchema !== undefined,
+    decodesAvro: Boolean(topic.valueSchema),
+    hasSchema: Boolean(topic.valueSchema),
     isForTemplate: templateFieldOf(topic) !== undefined,
     limits,
     advise: (changes) => topicAdvice(topic, changes),

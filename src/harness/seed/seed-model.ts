@@ -92,8 +92,16 @@ export const SeedModel = object(
             partitions: newPartitions,
             configs: NewConfigs,
             records: list(SeededRecord),
-            keySchema: text('The subject whose latest schema serializes the keys.'),
-            valueSchema: text('The subject whose latest schema serializes the values.'),
+            keySchema: nullable(
+              text(
+                'The subject whose latest schema serializes the keys (default: TOPIC-key, if it exists). Null selects none.',
+              ),
+            ),
+            valueSchema: nullable(
+              text(
+                'The subject whose latest schema serializes the values (default: TOPIC-value, if it exists). Null selects none.',
+              ),
+            ),
             generate: GenerateModel,
             ...dataFileFields,
           },

@@ -1,18 +1,19 @@
 import type { GeneratorSchema } from '../../record-io/generate/model.js'
 import type { RecordSource } from '../../record-io/read/record-source.js'
-import { unlessAbsent } from '../../record-io/schemas/exported-schemas.js'
 import { InvalidValueError, SchemaSerializer } from '../../record-io/schemas/schema-serializer.js'
 import { withSerializedKeys } from '../../record-io/schemas/serialized-keys.js'
 import { serializedSource } from '../../record-io/schemas/serialized-source.js'
 import type { RecordSeed } from '../../record-io/values/record-seed.js'
 import { isBytes, jsonTextOf } from '../../record-io/values/seed-value.js'
+import { requireNoWriteRule } from '../../schema-registry/contracts.js'
 import { setSchemaId } from '../../schema-registry/decoding/framing.js'
 import type { SchemaSource } from '../../schema-registry/format.js'
 import type { SchemaContent, SubjectSchema } from '../../schema-registry/model.js'
 import type { SchemaRegistry } from '../../schema-registry/registry.js'
-import { RegistryError } from '../../schema-registry/registry-error.js'
+import { RegistryError, unlessAbsent } from '../../schema-registry/registry-error.js'
 import { errorAt, type Problem, problemAt } from '../../util/key-path.js'
-import { type SubjectSeed, schemaContent } from './schema-seed.js'
+import { PlannedSubjects } from './planned-subjects.js'
+import type { SubjectSeed } from './schema-seed.js'
 import type { TopicSeed } from './seed.js'
 import { RejectedSchemaError, registerSubjects } from './subject-registration.js'
 import type { SeedVersions } from './subject-updates.js'
@@ -26,13 +27,16 @@ type PlannedSchema = SchemaContent & { readonly id?: number }
  */
 export class SeedSerializer {
   readonly warnings: Problem[] = []
+  readonly #planned: PlannedSubjects
   readonly #withoutId: { subject: string; schema: SchemaContent; assign(id: number): void }[] = []
 
   constructor(
     private readonly registry: SchemaRegistry,
     private readonly subjects: Readonly<Record<string, SubjectSeed>>,
     private readonly versions: SeedVersions = new Map(),
-  ) {}
+  ) {
+    this.#planned = new PlannedSubjects(registry, subjects)
+  }
 
   /**
    * Returns a topic's records with serialized keys and values. Null and bytes are unchanged.
@@ -42,7 +46,7 @@ export class SeedSerializer {
     const records = [...(seed.records ?? [])]
     for (const part of ['key', 'value'] as const) {
       const subject = seed[`${part}Schema`]
-      if (subject === undefined) continue
+      if (subject === undefined || subject === null) continue
       const indexes = [...records.keys()].filter((i) => !isBytes(records[i]![part]))
       const at = (i: number) => `topics.${topic}.records[${i}].${part}`
       const texts = indexes.map((i) => jsonTextOf(at(i), records[i]![part], '-0'))
@@ -51,7 +55,8 @@ export class SeedSerializer {
         for (const [n, i] of indexes.entries()) records[i] = { ...records[i], [part]: values[n]! }
       } catch (error) {
         if (error instanceof InvalidValueError) {
-          throw errorAt(at(indexes[error.index]!), error.message, { cause: error })
+          const advice = `To write it without the subject ${subject}, set ${part}Schema to null`
+          throw errorAt(at(indexes[error.index]!), `${error.message}. ${advice}`, { cause: error })
         }
         if (error instanceof RegistryError && !(error instanceof RejectedSchemaError)) {
           Object.assign(error, problemAt(`topics.${topic}.${part}Schema`, error.message))
@@ -70,12 +75,12 @@ export class SeedSerializer {
 
   /** Serializes the values of a file or a generator. Reads after {@link assignIds} use the final schema id. */
   async file(records: RecordSource, subject: string): Promise<RecordSource> {
-    return serializedSource(records, await this.#serializer(subject))
+    return serializedSource(records, await this.#serializer(subject), { keepsBytes: true })
   }
 
   /** Like {@link file}, for the keys of a generator. */
   async keys(records: RecordSource, subject: string): Promise<RecordSource> {
-    return withSerializedKeys(records, await this.#serializer(subject))
+    return withSerializedKeys(records, await this.#serializer(subject), { keepsBytes: true })
   }
 
   async #serializer(
@@ -116,55 +121,21 @@ export class SeedSerializer {
 
   async #latest(subject: string): Promise<{ schema: PlannedSchema; source: SchemaSource }> {
     const { registry } = this
-    const planned = (await this.#newVersions(subject)).at(-1)
+    // A new version inherits the rules of the latest one.
+    requireNoWriteRule((await unlessAbsent(registry.version(subject, 'latest')))?.ruleSet, subject)
+    const planned = (await this.#planned.newVersions(subject)).at(-1)
     if (planned !== undefined) {
       try {
-        const source = await this.#source(planned)
+        const source = await this.#planned.source(subject, planned)
         await registry.formats.print(planned.schemaType, source)
         return { schema: planned, source }
       } catch (error) {
         if (!(error instanceof RegistryError)) throw error
-        // Registration reports which schema is invalid, and resolves references in other contexts.
+        // Registration reports which schema is invalid.
         await registerSubjects(registry, this.subjects)
       }
     }
     const schema = await registry.version(subject, this.versions.get(subject) ?? 'latest')
     return { schema, source: await registry.source(schema) }
-  }
-
-  /** Returns the versions that the seed will add to a subject. */
-  async #newVersions(subject: string): Promise<SchemaContent[]> {
-    const { versions = [] } = Object.hasOwn(this.subjects, subject) ? this.subjects[subject]! : {}
-    const added: SchemaContent[] = []
-    for (const content of versions.map(schemaContent)) {
-      const isRegistered = await this.registry.lookUp(subject, content).then(
-        () => true,
-        (error: unknown) => (error instanceof RegistryError ? false : Promise.reject(error)),
-      )
-      if (!isRegistered) added.push(content)
-    }
-    return added
-  }
-
-  async #source(content: SchemaContent): Promise<SchemaSource> {
-    const { registry } = this
-    const texts = new Map<string, string>()
-    const seen = new Set<string>()
-    const collect = async ({ references }: SchemaContent): Promise<void> => {
-      for (const { name, subject, version } of references) {
-        if (seen.has(name)) continue
-        seen.add(name)
-        const last =
-          (await unlessAbsent(registry.versions(subject, { deleted: true })))?.at(-1) ?? 0
-        const added = await this.#newVersions(subject)
-        const planned = version === -1 ? added.at(-1) : added[version - last - 1]
-        const target = planned ?? (await registry.version(subject, version))
-        await collect(target)
-        texts.set(name, target.schema)
-      }
-    }
-    await collect(content)
-    const references = [...texts].map(([name, schema]) => ({ name, schema }))
-    return { schema: content.schema, references }
   }
 }

@@ -28,8 +28,10 @@ export async function allRecords(
   for (const name of listed.keys()) {
     const topic = seed.topics![name] ?? {}
     const { file, generate, keySchema, valueSchema } = topic
-    const serialized = (source: RecordSource): RecordSource | Promise<RecordSource> =>
-      valueSchema ? serializer!.file(source, valueSchema) : source
+    const serialized = async (source: RecordSource): Promise<RecordSource> => {
+      const keyed = keySchema ? await serializer!.keys(source, keySchema) : source
+      return valueSchema ? serializer!.file(keyed, valueSchema) : keyed
+    }
     const rows = seed.files?.get(name)
     const template = seed.templates?.get(name)
     if (generate === undefined && template === undefined) {
@@ -43,10 +45,7 @@ export async function allRecords(
         : (await import('./generated-records.js')).generatedRecords
       const schema = valueSchema ? await serializer!.schema(valueSchema) : undefined
       const generated = await generatedRecords({ name, seed: topic, template, schema, nowMs }, rows)
-      const keyed = keySchema
-        ? await serializer!.keys(generated.source, keySchema)
-        : generated.source
-      sources.push({ ...place, source: await serialized(keyed) })
+      sources.push({ ...place, source: await serialized(generated.source) })
       warnings.push(...generated.warnings.map((warning) => problemAt(place.name, warning)))
     } catch (error) {
       throw withName(error, place)

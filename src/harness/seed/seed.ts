@@ -30,10 +30,10 @@ export interface TopicSeed extends RowOptions, TemplateSeed {
   readonly file?: string
   /** Generates the records, instead of `records` or `file`. */
   readonly generate?: GenerateSeed
-  /** A schema registry subject whose latest schema serializes the record keys. */
-  readonly keySchema?: string
-  /** A schema registry subject whose latest schema serializes the record values. */
-  readonly valueSchema?: string
+  /** A schema registry subject whose latest schema serializes the record keys (default: `TOPIC-key`, if it exists). Null selects none. */
+  readonly keySchema?: string | null | undefined
+  /** A schema registry subject whose latest schema serializes the record values (default: `TOPIC-value`, if it exists). Null selects none. */
+  readonly valueSchema?: string | null | undefined
 }
 
 /** A consumer group's committed offsets. */
@@ -105,12 +105,7 @@ export function checkTopic(at: string, value: unknown, fields = TOPIC_FIELDS): v
   const { partitions, replicas, configs, records, generate, ...rest } = objectAt(at, value, fields)
   const { template, recordTemplate, ...texts } = rest
   if (texts.nullMarker === null) throw invalidKey(`${at}.nullMarker`, 'must be in quotes')
-  for (const [name, text] of Object.entries(texts)) {
-    const kind = name.endsWith('Schema') ? 'a subject name' : 'a string'
-    const mustBeText = name !== 'columns' && name !== 'startLine'
-    if (mustBeText && text !== undefined && typeof text !== 'string')
-      throw invalidKey(`${at}.${name}`, `must be ${kind}`)
-  }
+  for (const [name, text] of Object.entries(texts)) checkText(at, name, text)
   checkRowOptions(texts, (name) => `${at}.${name}`)
   if (generate !== undefined) checkGenerate(at, generate, { records, ...texts })
   const allowed = generate === undefined ? [] : GENERATE_ROW_OPTIONS
@@ -178,4 +173,11 @@ function checkOffsets(at: string, value: unknown): void {
       }
     }
   }
+}
+
+function checkText(at: string, name: string, text: unknown): void {
+  const isSubject = name.endsWith('Schema')
+  if (text === undefined || typeof text === 'string' || (isSubject && text === null)) return
+  if (name === 'columns' || name === 'startLine') return
+  throw invalidKey(`${at}.${name}`, `must be ${isSubject ? 'a subject name' : 'a string'}`)
 }

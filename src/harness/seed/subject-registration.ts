@@ -1,6 +1,14 @@
 import type { SchemaRegistry } from '../../schema-registry/registry.js'
-import { RegistryError } from '../../schema-registry/registry-error.js'
+import { RegistryError, unlessAbsent } from '../../schema-registry/registry-error.js'
+import {
+  DEFAULT_LEVEL,
+  incompatibleError,
+  type ReviewedSchema,
+  registerReviewed,
+  reviewChange,
+} from '../../schema-registry/review.js'
 import { problemAt } from '../../util/key-path.js'
+import { PlannedSubjects } from './planned-subjects.js'
 import { type SubjectSeeds, schemaContent } from './schema-seed.js'
 
 /** The registry has rejected a seed's schema. The message names its subject and version. */
@@ -11,21 +19,50 @@ export async function registerSubjects(
   registry: SchemaRegistry,
   subjects: SubjectSeeds,
 ): Promise<void> {
+  await checkHistories(registry, subjects)
+  const store = { schemas: registry, formats: registry.formats }
   for (const [subject, { compatibility, versions = [] }] of Object.entries(subjects)) {
     if (compatibility !== undefined) {
       await registry.updateConfig(subject, { compatibilityLevel: compatibility })
     }
     for (const [i, version] of versions.entries()) {
-      try {
-        await registry.register(subject, schemaContent(version))
-      } catch (error) {
-        if (!(error instanceof RegistryError)) throw error
-        const { message, keyPath } = problemAt(`schemas.${subject}.versions[${i}]`, error.message)
-        const rejection = new RejectedSchemaError(error.status, error.errorCode, message, {
-          cause: error,
-        })
-        throw Object.assign(rejection, { keyPath })
-      }
+      await atVersion(subject, i, () => registerReviewed(store, subject, schemaContent(version)))
     }
+  }
+}
+
+/** Checks the versions of each new subject first. After a partial history, the corrected seed would be skipped. */
+async function checkHistories(registry: SchemaRegistry, subjects: SubjectSeeds): Promise<void> {
+  const planned = new PlannedSubjects(registry, subjects)
+  for (const [subject, { compatibility, versions = [] }] of Object.entries(subjects)) {
+    if (versions.length < 2 || (await unlessAbsent(registry.versions(subject)))) continue
+    const config = await registry.config(subject, { defaultToGlobal: true })
+    const level = compatibility ?? config.compatibilityLevel ?? DEFAULT_LEVEL
+    const earlier: ReviewedSchema[] = []
+    for (const [i, content] of versions.map(schemaContent).entries()) {
+      await atVersion(subject, i, async () => {
+        const source = await planned.source(subject, content)
+        const edited = { name: `version ${i + 1}`, version: i + 1, ...content, source }
+        await registry.formats.print(content.schemaType, source)
+        const compared = level.endsWith('_TRANSITIVE') ? earlier : earlier.slice(0, 1)
+        const isChecked = level !== 'NONE' && compared.length > 0
+        const review = isChecked && (await reviewChange(registry.formats, edited, compared, level))
+        if (review && !review.isCompatible) throw incompatibleError(review)
+        earlier.unshift(edited)
+      })
+    }
+  }
+}
+
+async function atVersion(subject: string, index: number, step: () => Promise<unknown>) {
+  try {
+    await step()
+  } catch (error) {
+    if (!(error instanceof RegistryError)) throw error
+    const { message, keyPath } = problemAt(`schemas.${subject}.versions[${index}]`, error.message)
+    const rejection = new RejectedSchemaError(error.status, error.errorCode, message, {
+      cause: error,
+    })
+    throw Object.assign(rejection, { keyPath })
   }
 }

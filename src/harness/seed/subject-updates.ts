@@ -1,10 +1,7 @@
 import type { SchemaReference } from '../../schema-registry/model.js'
 import type { SchemaRegistry } from '../../schema-registry/registry.js'
-import {
-  IncompatibleSchemaError,
-  REGISTRY_ERRORS,
-  RegistryError,
-} from '../../schema-registry/registry-error.js'
+import { REGISTRY_ERRORS, RegistryError } from '../../schema-registry/registry-error.js'
+import { registerReviewed } from '../../schema-registry/review.js'
 import { type Problem, problemAt } from '../../util/key-path.js'
 import type { AppliedSubjects } from './applied-subjects.js'
 import {
@@ -101,7 +98,8 @@ export class SubjectUpdates {
 
   async #register(name: string, { versions = [] }: SubjectSeed): Promise<void> {
     for (const edited of await editedVersions(this.registry, name, versions)) {
-      const { version } = await this.registry.register(name, schemaContent(edited))
+      const store = { schemas: this.registry, formats: this.registry.formats }
+      const { version } = await registerReviewed(store, name, schemaContent(edited))
       this.#warn(name, `registered the changed schema as version ${version}`)
     }
   }
@@ -128,8 +126,7 @@ function describeRejection(subject: string, error: RegistryError): string {
     error.errorCode === REGISTRY_ERRORS.INCOMPATIBLE_SCHEMA[1]
       ? `Make it compatible, or add "compatibility: NONE" to the subject ${subject} in the seed's schemas, and to the subjects that import it`
       : 'Correct the problem'
-  const reason = error instanceof IncompatibleSchemaError ? error.brief : error.message
-  return `the changed schema was not registered. ${remedy}, and restart. ${reason}`
+  return `the changed schema was not registered. ${remedy}, and restart. ${error.message}`
 }
 
 /**

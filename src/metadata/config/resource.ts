@@ -8,3 +8,6 @@ export const ConfigResourceType = {
   GROUP: 32,
 } as const
 export type ConfigResourceType = (typeof ConfigResourceType)[keyof typeof ConfigResourceType]
+
+/** A broker config that samsa describes only to a client that requests it by name. Apache Kafka omits it. */
+export const SAMSA_MARKER = 'samsa.broker'

@@ -77,7 +77,7 @@ async function decoded(
   if (data.every((each) => each === undefined)) return []
   try {
     const registry = await schemas()
-    return await decodedData(registry, registry.formats, subject, data, withTypes)
+    return await decodedData(registry, registry.formats, subject, data, { withTypes })
   } catch (error) {
     if (!(error instanceof RegistryError)) throw error
     logger.debug({ err: error }, `Failed to look up the schemas of ${subject}`)

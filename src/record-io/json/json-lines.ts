@@ -21,6 +21,7 @@ import { needsDateOrder } from '../values/date-order.js'
 import { EXACT_JSON, plainRecord } from '../values/exact-records.js'
 import { textOf } from '../values/operand.js'
 import { checkRecord, type RecordSeed, requireInteger } from '../values/record-seed.js'
+import { isBytes } from '../values/seed-value.js'
 import type { PreparedRecord } from '../write/packed-records.js'
 import { prepareRecord } from '../write/produce-records.js'
 import { jsonPath } from './json-path.js'
@@ -208,6 +209,7 @@ function sourceRecord(
     topic: topicOf(topic?.toString()),
     record: compressed ? { ...record, isCompressed: true } : record,
     schemas: schemas === undefined ? undefined : checkExportedSchemas(`${at}.schemas`, schemas),
+    isBase64: isBytes((seed as RecordSeed).value),
     partitionCount: partitionCount as number | undefined,
     warnings: warnings.concat(printedWarning(json) ?? []),
   }

@@ -10,6 +10,8 @@ export interface SourceRecord {
   readonly schemas?: readonly ExportedSchema[] | undefined
   /** The Avro schema to register as `TOPIC-value`. The value starts with a placeholder for its id. */
   readonly avroSchema?: string
+  /** Whether the input specifies the value as bytes. */
+  readonly isBase64?: boolean
   /** Returns the cells of a CSV event, by column. */
   readonly cells?: () => ReadonlyMap<string, string>
   /** The timestamp that a replay gives the record, in epoch milliseconds. */

@@ -75,7 +75,7 @@ export class ValueEditor {
     edit: Edit,
   ): Promise<(Serialized & { readonly edited: Buffer })[]> {
     const payloads = values.map(({ data }) => data)
-    const decoded = await this.formats.decode(schemaType, source, payloads, true)
+    const decoded = await this.formats.decode(schemaType, source, payloads, { withTypes: true })
     const texts = values.map((value, i) => {
       const text = decoded[i]!
       if ('problem' in text) throw new TypeError(`${rows[value.index]!.at}.value: ${text.problem}`)

@@ -1,5 +1,6 @@
 import type { SchemaSource } from '../../schema-registry/format.js'
 import type { SchemaType } from '../../schema-registry/model.js'
+import { sourceOf } from '../../schema-registry/references.js'
 import { type ExportedSchema, versionKey } from './exported-schemas.js'
 
 /** A schema with its references, which need not be in a registry. */
@@ -19,18 +20,16 @@ export function exportedSchema(
   exported: readonly ExportedSchema[],
 ): KnownSchema | undefined {
   const schema = exported.find(({ id, guid }) => id === name || guid === name)
-  return schema && { schema, source: sourceOf(schema, exported) }
+  return schema && { schema, source: exportedSource(schema, exported) }
 }
 
-/** An export lists each schema after those that it references. */
-function sourceOf(root: ExportedSchema, exported: readonly ExportedSchema[]): SchemaSource {
-  const wanted = [...root.references]
-  const references: { name: string; schema: string }[] = []
-  for (const each of exported.toReversed()) {
-    const name = wanted.find((reference) => versionKey(reference) === versionKey(each))?.name
-    if (name === undefined) continue
-    references.unshift({ name, schema: each.schema })
-    wanted.push(...each.references)
-  }
-  return { schema: root.schema, references }
+/** A reference that the export lacks has no text, so a decoder reports the types that it defines. */
+function exportedSource(root: ExportedSchema, exported: readonly ExportedSchema[]): SchemaSource {
+  const byVersion = new Map(exported.map((each) => [versionKey(each), each]))
+  const { schema, references } = sourceOf(
+    root.subject,
+    root,
+    (reference) => byVersion.get(versionKey(reference)) ?? { schema: '', references: [] },
+  )
+  return { schema, references: references.filter((each) => each.schema !== '') }
 }

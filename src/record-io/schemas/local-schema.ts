@@ -1,97 +1,57 @@
-import { type DecodedText, dataJob } from '../../schema-registry/decoding/data-job.js'
 import {
-  type EncodedData,
-  encodedData,
-  messagePath,
-} from '../../schema-registry/decoding/framing.js'
-import type { SchemaSource } from '../../schema-registry/format.js'
-import type { SchemaType } from '../../schema-registry/model.js'
+  type DecodedText,
+  dataJob,
+  type ReaderSchema,
+} from '../../schema-registry/decoding/data-job.js'
+import { encodedData } from '../../schema-registry/decoding/framing.js'
 import type { RecordData } from '../display/record-filter.js'
 
-/** Decodes data with a schema that is not in a registry. A schema id in the data is skipped. */
-export interface LocalSchema {
-  /** @returns one result per record, undefined for null */
-  decode(
-    records: readonly RecordData[],
-    part: 'key' | 'value',
-  ): Promise<(DecodedText | undefined)[]>
-}
+type Results = readonly (DecodedText | undefined)[]
+type Payloads = readonly (Buffer | undefined)[]
 
-/** @throws SyntaxError if the schema is invalid */
-export async function localAvro(schema: string): Promise<LocalSchema> {
-  const { avro } = await import('../../schema-registry/avro/index.js')
-  const source = { schema, references: [] }
-  avro.present(source, 'resolved')
-  return {
-    decode: async (records, part) => {
-      // Plain Avro can start like a schema id, so the id is skipped only if the whole data is invalid.
-      const plain = await decodeAll(
-        'AVRO',
-        source,
-        records.map((record) => record[part] ?? undefined),
-        true,
-      )
-      const retried = records.map((record, i) =>
-        plain[i] && 'problem' in plain[i] ? encodedData(record, part)?.data : undefined,
-      )
-      const framed = await decodeAll('AVRO', source, retried)
-      return plain.map((result, i) => framed[i] ?? result)
-    },
-  }
-}
+/** The abbreviated message indexes, which a reader's message name then replaces. */
+const FIRST_MESSAGE = Buffer.of(0)
 
 /**
- * @param readImport returns the text of an imported file, or undefined if it does not exist
- * @param message by default, the message that the data's indexes select, or else the first one
- * @throws SyntaxError if the schema is invalid, TypeError if it has no such message
+ * Decodes keys or values whose writer's schema is unknown, by assuming that it is a file's schema. A schema id
+ * in the data is skipped.
+ *
+ * @returns one result per record, undefined for null, and whether any decoded data had a schema id
  */
-export async function localProtobuf(
-  schema: string,
-  readImport: (name: string) => string | undefined,
-  message?: string,
-): Promise<LocalSchema> {
-  const { protobuf } = await import('../../schema-registry/protobuf/index.js')
-  const imports = new Map([['', schema]])
-  // The loop also visits the files that it adds.
-  for (const text of imports.values()) {
-    for (const name of protobuf.imports(text)) {
-      const found = imports.has(name) ? undefined : readImport(name)
-      if (found !== undefined) imports.set(name, found)
-    }
-  }
-  const references = [...imports].slice(1).map(([name, text]) => ({ name, schema: text }))
-  const source = { schema, references }
-  const indexes = protobuf.messageIndexes(source, message)
-  const payloadOf = (bytes: Buffer, framed: EncodedData | undefined): Buffer => {
-    // A message cannot start with a zero byte, so a prefix is unambiguous.
-    if (framed === undefined) return Buffer.concat([indexes, bytes])
-    if (message === undefined) return framed.data
-    try {
-      return Buffer.concat([indexes, framed.data.subarray(messagePath(framed.data)[1])])
-    } catch {
-      // The decoder reports the malformed indexes.
-      return framed.data
-    }
-  }
+export async function decodeWithFile(
+  file: ReaderSchema,
+  records: readonly RecordData[],
+  part: 'key' | 'value',
+): Promise<{ results: Results; hasSkippedId: boolean }> {
+  const whole = records.map((record) => record[part] ?? undefined)
+  const framed = records.map((record) => encodedData(record, part)?.data)
+  // Plain Avro can start like a schema id, so the id is skipped only if the whole data is invalid.
+  const plainData = whole.map((data, i) => {
+    if (data === undefined || file.type === 'AVRO') return data
+    if (framed[i] !== undefined) return undefined
+    return file.type === 'PROTOBUF' ? Buffer.concat([FIRST_MESSAGE, data]) : data
+  })
+  const plain = await decodeAll(file, plainData, true)
+  const retried = framed.map((data, i) => (isDecoded(plain[i]) ? undefined : data))
+  const withoutId = await decodeAll(file, retried, false)
   return {
-    decode: (records, part) => {
-      const payloads = records.map((record) =>
-        record[part] ? payloadOf(record[part], encodedData(record, part)) : undefined,
-      )
-      return decodeAll('PROTOBUF', source, payloads)
-    },
+    results: plain.map((result, i) => withoutId[i] ?? result),
+    hasSkippedId: withoutId.some(isDecoded),
   }
 }
 
+const isDecoded = (result: DecodedText | undefined): boolean =>
+  result !== undefined && 'json' in result
+
 async function decodeAll(
-  type: SchemaType,
-  source: SchemaSource,
-  payloads: readonly (Buffer | undefined)[],
-  isPlainAvro = false,
-): Promise<(DecodedText | undefined)[]> {
+  file: ReaderSchema,
+  payloads: Payloads,
+  isPlainAvro: boolean,
+): Promise<Results> {
   const present = payloads.filter((each) => each !== undefined)
   let end = 0
   const ends = present.map(({ length }) => (end += length))
+  const { type, source, message } = file
   const { texts } = await dataJob.run({
     type,
     source,
@@ -99,6 +59,8 @@ async function decodeAll(
     ends,
     withTypes: true,
     isPlainAvro,
+    // A reader selects the message, or validates JSON.
+    reader: message !== undefined || type === 'JSON' ? file : undefined,
   })
   let next = 0
   return payloads.map((each) => each && texts[next++])

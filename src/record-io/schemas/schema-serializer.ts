@@ -1,7 +1,8 @@
+import { requireNoWriteRule } from '../../schema-registry/contracts.js'
 import { framed } from '../../schema-registry/decoding/framing.js'
 import type { SchemaSource } from '../../schema-registry/format.js'
 import type { Formats } from '../../schema-registry/formats.js'
-import type { SchemaContent, SchemaType, SubjectSchema } from '../../schema-registry/model.js'
+import type { SchemaContent, SubjectSchema } from '../../schema-registry/model.js'
 
 /** Limits on the values in one worker job, which must finish within its timeout. */
 const MAX_JOB_VALUES = 2000
@@ -33,18 +34,26 @@ export class InvalidValueError extends TypeError {
   }
 }
 
+/** A record of a file whose key or value does not match its schema. */
+export class MismatchError extends TypeError {}
+
+/** The parts of a schema that a serializer needs. It may not be registered yet. */
+export type WriterSchema = Pick<SubjectSchema, 'id' | 'schemaType'> &
+  Partial<Pick<SubjectSchema, 'subject' | 'ruleSet'>>
+
 /** Serializes JSON text with a schema, as Confluent's serializers do. Numbers stay exact. */
-export class SchemaSerializer<
-  Schema extends { readonly id: number; readonly schemaType: SchemaType } = SubjectSchema,
-> {
+export class SchemaSerializer<Schema extends WriterSchema = SubjectSchema> {
   readonly #warningKinds = new Set<string>()
 
+  /** @throws RegistryError if the schema has a rule for writing */
   constructor(
     private readonly formats: Pick<Formats, 'encode'>,
     readonly schema: Schema,
     readonly source: SchemaSource,
     readonly message?: string,
-  ) {}
+  ) {
+    requireNoWriteRule(schema.ruleSet, schema.subject)
+  }
 
   /**
    * Validates and encodes values, and prefixes each with the schema id.

@@ -1,25 +1,38 @@
 import { isUtf8 } from '../../env/values.js'
 import { encodedData } from '../../schema-registry/decoding/framing.js'
-import type { SubjectSchema } from '../../schema-registry/model.js'
 import type { RecordSource, SourceRecord } from '../read/record-source.js'
 import { schemaFields } from './field-types.js'
-import { InvalidValueError, type SchemaSerializer } from './schema-serializer.js'
+import {
+  InvalidValueError,
+  MismatchError,
+  type SchemaSerializer,
+  type WriterSchema,
+} from './schema-serializer.js'
+import { isStoredBytes } from './topic-schemas.js'
 import { RowConverter } from './typed-cells.js'
 
-type Serializer = SchemaSerializer<Pick<SubjectSchema, 'id' | 'schemaType'>>
+type Serializer = SchemaSerializer<WriterSchema>
 
 /**
  * Serializes the keys of a source with a schema. A key is text if the schema accepts that, and otherwise JSON.
  * A key that is no JSON object fills the field of a schema that has only one.
+ *
+ * @param keepsBytes whether keys that are bytes stay unchanged, instead of being an error
  */
-export function withSerializedKeys(source: RecordSource, serializer: Serializer): RecordSource {
+export function withSerializedKeys(
+  source: RecordSource,
+  serializer: Serializer,
+  { keepsBytes = false } = {},
+): RecordSource {
   return async function* () {
     const { schema, message } = serializer
     const fields = await schemaFields(schema.schemaType, serializer.source, message)
     const onlyField = fields.types.size === 1 ? [...fields.types.keys()][0] : undefined
     const cells = new RowConverter(fields)
     for await (const chunk of source()) {
-      const keyed = chunk.filter(({ record }) => record.key !== null)
+      const keyed = chunk.filter(
+        (each) => each.record.key !== null && !(keepsBytes && isStoredBytes(each, 'key')),
+      )
       const warnings = [...(chunk[0]?.warnings ?? [])]
       const warn = (warning: string): void => void warnings.push(warning)
       const texts = keyed.map(({ at, record }) => {
@@ -36,7 +49,8 @@ export function withSerializedKeys(source: RecordSource, serializer: Serializer)
       const keys = await serializeAny(serializer, forms, keyed, warn)
       let next = 0
       yield chunk.map((each, i) => {
-        const record = { ...each.record, key: each.record.key && keys[next++]! }
+        const key = each === keyed[next] ? keys[next++]! : each.record.key
+        const record = { ...each.record, key }
         return i === 0 ? { ...each, record, warnings } : { ...each, record }
       })
     }
@@ -60,7 +74,7 @@ async function serializeAny(
     }
   }
   const { index, message } = furthest!
-  throw new TypeError(`${rows[index]?.at}.key does not match the key schema: ${message}`, {
+  throw new MismatchError(`${rows[index]?.at}.key does not match the key schema: ${message}`, {
     cause: furthest,
   })
 }

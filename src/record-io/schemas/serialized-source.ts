@@ -1,8 +1,13 @@
 import { isUtf8 } from '../../env/values.js'
-import type { SubjectSchema } from '../../schema-registry/model.js'
 import type { RecordSource, SourceRecord } from '../read/record-source.js'
 import { schemaFields } from './field-types.js'
-import { InvalidValueError, type SchemaSerializer } from './schema-serializer.js'
+import {
+  InvalidValueError,
+  MismatchError,
+  type SchemaSerializer,
+  type WriterSchema,
+} from './schema-serializer.js'
+import { isStoredBytes } from './topic-schemas.js'
 import { RowConverter } from './typed-cells.js'
 
 /** Enough to keep the workers busy while the next chunk is parsed. */
@@ -12,11 +17,12 @@ const CHUNKS_AHEAD = 3
  * Serializes the JSON values of a source with a schema. Tombstones are unchanged.
  *
  * @param readsAhead must be false for a source that waits, or else each chunk would wait for the next
+ * @param keepsBytes whether values that are bytes stay unchanged, instead of being an error
  */
 export function serializedSource(
   source: RecordSource,
-  serializer: SchemaSerializer<Pick<SubjectSchema, 'id' | 'schemaType'>>,
-  { readsAhead = true } = {},
+  serializer: SchemaSerializer<WriterSchema>,
+  { readsAhead = true, keepsBytes = false } = {},
 ): RecordSource {
   return async function* () {
     const fields = await schemaFields(
@@ -26,7 +32,9 @@ export function serializedSource(
     )
     const rows = new RowConverter(fields)
     const serialize = async (chunk: readonly SourceRecord[]): Promise<SourceRecord[]> => {
-      const present = chunk.filter(({ record }) => record.value !== null)
+      const present = chunk.filter(
+        (each) => each.record.value !== null && !(keepsBytes && isStoredBytes(each, 'value')),
+      )
       const warnings = [...new Set(chunk.flatMap((each) => each.warnings ?? []))]
       const warn = (warning: string): void => void warnings.push(warning)
       const texts = present.map(({ at, cells, record: { value } }) => {
@@ -39,11 +47,12 @@ export function serializedSource(
         .serialize(texts, (index, warning) => warn(`${present[index]!.at}: ${warning}`))
         .catch((error: unknown) => {
           if (!(error instanceof InvalidValueError)) throw error
-          throw new TypeError(`${present[error.index]?.at}: ${error.message}`, { cause: error })
+          throw new MismatchError(`${present[error.index]?.at}: ${error.message}`, { cause: error })
         })
       let next = 0
       return chunk.map((each, i) => {
-        const record = { ...each.record, value: each.record.value && values[next++]! }
+        const value = each === present[next] ? values[next++]! : each.record.value
+        const record = { ...each.record, value }
         return i === 0 ? { ...each, record, warnings } : { ...each, record }
       })
     }

@@ -2,8 +2,10 @@ import { visibleTopicConfigs } from '../../admin/configs.js'
 import type { Brokers } from '../../client/brokers.js'
 import { knownTopic } from '../../client/metadata.js'
 import { requireNoOtherWriter } from '../../schema-registry/administration.js'
-import { encodedData, isPlainValue, setSchemaId } from '../../schema-registry/decoding/framing.js'
+import { requireNoWriteRule } from '../../schema-registry/contracts.js'
+import { encodedData, setSchemaId } from '../../schema-registry/decoding/framing.js'
 import type { SchemaRegistry } from '../../schema-registry/registry.js'
+import { unlessAbsent } from '../../schema-registry/registry-error.js'
 import type { Problem } from '../../util/key-path.js'
 import type { RecordSource } from '../read/record-source.js'
 import { ExportedSchemas } from '../schemas/exported-schemas.js'
@@ -68,9 +70,7 @@ export class RecordImport {
   /** The records of each topic, in the order of their first appearance. */
   readonly summaries = new Map<string, RecordSummary>()
   readonly schemas = new ExportedSchemas()
-  /** Whether any value was serialized without a schema. */
-  hasPlainValues = false
-  /** The same for keys. */
+  /** Whether any key has no schema. */
   hasPlainKeys = false
   /** The same records in packed form, which a write then uses. They must have no schemas. */
   packed: PackedSource | undefined
@@ -104,7 +104,6 @@ export class RecordImport {
         for (const warning of warnings) input.#warnings.add(warning)
         if (schemas !== undefined) input.schemas.add(at, schemas)
         if (avroSchema !== undefined) input.#avroSchemas.set(topic, { schema: avroSchema })
-        else input.hasPlainValues ||= isPlainValue(record)
       }
       onRead?.(input.count)
     }
@@ -193,6 +192,11 @@ export class RecordImport {
     this.#registry = target.schemas
     this.#schemaImport = new SchemaImport(schemas, this.source, target, choice)
     await this.#schemaImport.check()
+    for (const topic of this.#avroSchemas.keys()) {
+      // A new version inherits the rules of the latest one.
+      const latest = await unlessAbsent(target.schemas.version(`${topic}-value`, 'latest'))
+      requireNoWriteRule(latest?.ruleSet, latest?.subject)
+    }
   }
 
   /**

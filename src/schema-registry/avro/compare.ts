@@ -1,5 +1,6 @@
 import { PairMap } from './pairs.js'
-import type { EnumSchema, Field, FixedSchema, NamedSchema, RecordSchema, Schema } from './schema.js'
+import { hasSameName, isPromotion, writtenField } from './resolution.js'
+import type { EnumSchema, FixedSchema, NamedSchema, RecordSchema, Schema } from './schema.js'
 
 /** Maximum number of reported mismatches. A reused type repeats its mismatches. */
 const MAX_MISMATCHES = 1000
@@ -24,15 +25,6 @@ export interface Mismatch {
  */
 type Mismatches = readonly (Mismatch | Mismatches)[]
 
-/** The writer types that each reader type accepts by promotion. */
-const PROMOTIONS: Partial<Record<Schema['type'], readonly Schema['type'][]>> = {
-  long: ['int'],
-  float: ['int', 'long'],
-  double: ['int', 'long', 'float'],
-  bytes: ['string'],
-  string: ['bytes'],
-}
-
 /** Returns why `reader` cannot read data of `writer`, like Apache Avro's `SchemaCompatibility`. */
 export function compareSchemas(reader: Schema, writer: Schema): readonly Mismatch[] {
   const found: Mismatch[] = []
@@ -56,7 +48,6 @@ type Steps = Generator<Pair, Mismatches, Mismatches>
 
 class Comparison {
   readonly #found = new PairMap<Schema, Schema, Mismatches>()
-  readonly #fieldsByName = new Map<RecordSchema, ReadonlyMap<string, Field>>()
 
   /**
    * Compares each pair once, so mismatches carry the path of the first occurrence. A pair that is
@@ -130,7 +121,7 @@ class Comparison {
     const found: Mismatches[] = []
     for (const [index, field] of reader.fields.entries()) {
       const place = `${path}/fields/${index}`
-      const source = this.#sourceOf(field, writer)
+      const source = writtenField(field, writer)
       if (source) {
         found.push(yield { reader: field.type, writer: source.type, path: `${place}/type` })
       } else if (field.default === undefined && hasOwnDefault(field.type)) {
@@ -142,22 +133,6 @@ class Comparison {
       }
     }
     return join(found)
-  }
-
-  /** Finds the writer field that a reader field resolves to, by name or alias. */
-  #sourceOf({ name, aliases }: Field, writer: RecordSchema): Field | undefined {
-    let fields = this.#fieldsByName.get(writer)
-    if (!fields) {
-      fields = new Map(writer.fields.map((field) => [field.name, field]))
-      this.#fieldsByName.set(writer, fields)
-    }
-    let source = fields.get(name)
-    for (const alias of aliases) {
-      const other = fields.get(alias)
-      if (source && other) throw new AmbiguousField(name, writer.name.full)
-      source ??= other
-    }
-    return source
   }
 }
 
@@ -172,7 +147,7 @@ function compareLeaves(reader: Schema, writer: Schema, path: string): readonly M
   if (reader.type === 'fixed' && writer.type === 'fixed') {
     return [...compareNames(reader, writer, path), ...compareSizes(reader, writer, path)]
   }
-  if (reader.type === writer.type || PROMOTIONS[reader.type]?.includes(writer.type)) return []
+  if (reader.type === writer.type || isPromotion(reader, writer)) return []
   const [own, other] = [reader.type.toUpperCase(), writer.type.toUpperCase()]
   const message = `reader type: ${own} not compatible with writer type: ${other}`
   return [{ type: 'TYPE_MISMATCH', path, message }]
@@ -189,19 +164,8 @@ const missingBranch = (writer: Schema, path: string): Mismatch => ({
   message: `reader union lacking writer type: ${writer.type.toUpperCase()}`,
 })
 
-/** Thrown when a reader field matches several writer fields. */
-export class AmbiguousField extends Error {
-  constructor(field: string, writer: string) {
-    super(`Reader record field ${field} matches multiple fields in writer record schema ${writer}`)
-  }
-}
-
-/** Namespaces are ignored, except in aliases. */
 function compareNames(reader: NamedSchema, writer: NamedSchema, path: string): readonly Mismatch[] {
-  const isSame =
-    reader.name.name === writer.name.name ||
-    reader.aliases.some(({ full }) => full === writer.name.full)
-  if (isSame) return []
+  if (hasSameName(reader, writer)) return []
   return [{ type: 'NAME_MISMATCH', path: `${path}/name`, message: `expected: ${writer.name.full}` }]
 }
 

@@ -1,4 +1,3 @@
-import { isUtf8 } from '../../env/values.js'
 import { doubleText } from '../../metadata/config/java-text.js'
 import { isObject, type Json, JsonNumber } from '../../util/json.js'
 import { SizeLimitError } from '../../util/text.js'
@@ -9,9 +8,10 @@ import {
   type TemporalType,
   TypedScalar,
 } from '../decoding/typed-json.js'
+import { BinaryReader } from './binary-reader.js'
 import { scalarBranch } from './encode.js'
 import { logicalTypeOf, toReadable } from './logical-values.js'
-import type { ArraySchema, MapSchema, RecordSchema, Schema, UnionSchema } from './schema.js'
+import type { ArraySchema, Field, MapSchema, RecordSchema, Schema, UnionSchema } from './schema.js'
 import { acceptsKeys, namedBranch, typeName } from './unions.js'
 
 /** Maximum number of values, beyond one for each byte read. Nulls and empty records take no bytes. */
@@ -26,8 +26,6 @@ const MAX_NAMES_LENGTH = 32_000_000
 const MAX_ROW_MIB = 32
 /** Maximum nesting of records, arrays and maps. */
 const MAX_DEPTH = 500
-/** The values of the one-byte varints. BigInt arithmetic would dominate the time to skip them. */
-const ONE_BYTE_LONGS = Array.from({ length: 0x80 }, (_, byte) => BigInt((byte >> 1) ^ -(byte & 1)))
 
 /**
  * Decodes one value to JSON from which `encodeValue` restores it.
@@ -35,19 +33,37 @@ const ONE_BYTE_LONGS = Array.from({ length: 0x80 }, (_, byte) => BigInt((byte >>
  * @param isAvroJson whether to use Avro's JSON encoding, with Java's spelling of numbers
  * @throws Error if the bytes are not exactly one value of the schema, or exceed a limit
  */
-export function decodeValue(schema: Schema, bytes: Uint8Array, isAvroJson = false): Json {
-  const decoder = new Decoder(bytes, isAvroJson)
-  const value = decoder.value(schema)
-  decoder.end()
+export function decodeValue(schema: Schema, input: BinaryReader, isAvroJson = false): Json {
+  const value = new Decoder(input, isAvroJson).value(schema)
+  input.requireEnd()
   return value
 }
 
 /** Like {@link decodeValue}, but builds no values, and so does not limit their number. */
-export function validateValue(schema: Schema, bytes: Uint8Array): void {
-  const decoder = new Decoder(bytes, false)
-  decoder.skip(schema)
-  decoder.end()
+export function validateValue(schema: Schema, input: BinaryReader): void {
+  skipValue(schema, input)
+  input.requireEnd()
 }
+
+/** Checks the next value, and advances past it. */
+export function skipValue(schema: Schema, input: BinaryReader): void {
+  new Decoder(input, false).skip(schema)
+}
+
+/** Like {@link decodeValue}, but only checks the other fields of a record. */
+export function decodeField(record: RecordSchema, wanted: Field, input: BinaryReader): Json {
+  const decoder = new Decoder(input, false)
+  let value: Json = null
+  for (const field of record.fields) {
+    if (field === wanted) value = decoder.value(field.type)
+    else decoder.skip(field.type)
+  }
+  input.requireEnd()
+  return value
+}
+
+const rowReader = ({ buffer, byteOffset, length }: Uint8Array): BinaryReader =>
+  new BinaryReader(Buffer.from(buffer, byteOffset, length), 0, length, MAX_ROW_MIB * 2 ** 20)
 
 export interface DecodedPrefix {
   readonly json: Json
@@ -65,10 +81,11 @@ export function decodePrefix(
   bytes: Uint8Array,
   maxValues = MAX_VALUES,
 ): DecodedPrefix {
-  const decoder = new Decoder(bytes, false, true, Math.min(maxValues, MAX_VALUES))
+  const input = rowReader(bytes)
+  const decoder = new Decoder(input, false, true, Math.min(maxValues, MAX_VALUES))
   return {
     json: decoder.value(schema),
-    length: decoder.position,
+    length: input.position,
     valueCount: decoder.valueCount,
     namesLength: decoder.namesLength,
   }
@@ -80,9 +97,10 @@ export function skipPrefix(
   bytes: Uint8Array,
   maxValues: number,
 ): Omit<DecodedPrefix, 'json'> {
-  const decoder = new Decoder(bytes, false, true, maxValues)
+  const input = rowReader(bytes)
+  const decoder = new Decoder(input, false, true, maxValues)
   decoder.skip(schema)
-  return { length: decoder.position, valueCount: decoder.valueCount, namesLength: 0 }
+  return { length: input.position, valueCount: decoder.valueCount, namesLength: 0 }
 }
 
 /** Tests whether a union value could be read as another branch. */
@@ -96,25 +114,17 @@ function needsBranchName(union: UnionSchema, branch: Schema, value: Json): boole
 }
 
 class Decoder {
-  readonly #bytes: Buffer
-  #at = 0
   valueCount = 0
   namesLength = 0
   #depth = 0
 
   constructor(
-    { buffer, byteOffset, byteLength }: Uint8Array,
+    private readonly input: BinaryReader,
     private readonly isAvroJson: boolean,
-    /** A file's row has a size limit. Its text has no type, which would cost a copy as JSON. */
+    /** The text of a file's row has no type, which would cost a copy as JSON. */
     private readonly isRow = false,
     private readonly maxValues = MAX_VALUES,
-  ) {
-    this.#bytes = Buffer.from(buffer, byteOffset, byteLength)
-  }
-
-  get position(): number {
-    return this.#at
-  }
+  ) {}
 
   value(schema: Schema): Json {
     this.#count()
@@ -122,28 +132,30 @@ class Decoder {
       case 'null':
         return null
       case 'boolean':
-        return this.#boolean()
+        return this.input.boolean()
       case 'int':
       case 'long': {
-        const value = schema.type === 'int' ? this.#int() : this.#long()
+        const value = schema.type === 'int' ? this.input.int() : this.input.long()
         if (this.isAvroJson) return new JsonNumber(String(value))
         return integerJson(value, logicalTypeOf(schema) as TemporalType | undefined)
       }
       case 'float':
-        return this.#float(this.#take(4).readFloatLE(), 'float')
       case 'double':
-        return this.#float(this.#take(8).readDoubleLE(), 'double')
+        return this.#float(schema.type)
       case 'bytes':
-        return this.#binary(schema, this.#length())
+        return this.#binary(schema, this.input.length())
       case 'fixed':
         return this.#binary(schema, schema.size)
       case 'string':
-        if (this.isRow) return this.#string()
-        return new TypedScalar(logicalTypeOf(schema) === 'uuid' ? 'uuid' : 'string', this.#string())
+        if (this.isRow) return this.input.string()
+        return new TypedScalar(
+          logicalTypeOf(schema) === 'uuid' ? 'uuid' : 'string',
+          this.input.string(),
+        )
       case 'enum':
-        return new TypedScalar('enum', this.#name(this.#oneOf(schema.symbols)))
+        return new TypedScalar('enum', this.#name(this.input.oneOf(schema.symbols)))
       case 'union': {
-        const branch = this.#oneOf(schema.branches)
+        const branch = this.input.oneOf(schema.branches)
         const value = this.value(branch)
         return (this.isAvroJson ? value !== null : needsBranchName(schema, branch, value))
           ? new NamedBranch([[typeName(branch), value]])
@@ -163,34 +175,34 @@ class Decoder {
       case 'null':
         break
       case 'boolean':
-        this.#boolean()
+        this.input.boolean()
         break
       case 'int':
-        this.#int()
+        this.input.int()
         break
       case 'long':
-        this.#long()
+        this.input.long()
         break
       case 'float':
-        this.#advance(4)
+        this.input.advance(4)
         break
       case 'double':
-        this.#advance(8)
+        this.input.advance(8)
         break
       case 'bytes':
-        this.#advance(this.#length())
+        this.input.advance(this.input.length())
         break
       case 'fixed':
-        this.#advance(schema.size)
+        this.input.advance(schema.size)
         break
       case 'string':
-        this.#utf8()
+        this.input.skipString()
         break
       case 'enum':
-        this.#oneOf(schema.symbols)
+        this.input.oneOf(schema.symbols)
         break
       case 'union':
-        this.skip(this.#oneOf(schema.branches))
+        this.skip(this.input.oneOf(schema.branches))
         break
       case 'later':
         throw new TypeError(`${schema.fullName} is not resolved yet`)
@@ -203,27 +215,22 @@ class Decoder {
   }
 
   #skipBlocks(schema: ArraySchema | MapSchema): void {
-    for (let count = this.#blockCount(); count > 0; count = this.#blockCount()) {
-      const start = this.#at
+    for (let count = this.input.blockCount(); count > 0; count = this.input.blockCount()) {
+      const start = this.input.position
       for (let i = 0; i < count; i++) {
-        if (schema.type === 'map') this.#utf8()
+        if (schema.type === 'map') this.input.skipString()
         this.skip(schema.type === 'map' ? schema.values : schema.items)
         // If one item takes no bytes, none does.
-        if (this.#at === start) break
+        if (this.input.position === start) break
       }
     }
-  }
-
-  end(): void {
-    const left = this.#bytes.length - this.#at
-    if (left > 0) throw new Error(`${left} trailing bytes after the value`)
   }
 
   #count(maxPerByte = 1): void {
     this.valueCount++
     if (this.valueCount > this.maxValues)
       throw new SizeLimitError(`there are more than ${this.maxValues} values`)
-    if (this.valueCount - maxPerByte * this.#at <= MAX_EMPTY_VALUES) return
+    if (this.valueCount - maxPerByte * this.input.position <= MAX_EMPTY_VALUES) return
     throw new Error(`there are more than ${MAX_EMPTY_VALUES} values that take no bytes`)
   }
 
@@ -247,106 +254,33 @@ class Decoder {
 
   #partsOf(schema: RecordSchema | ArraySchema | MapSchema): Json {
     if (schema.type === 'array') return this.#blocks(() => this.value(schema.items))
-    const entries =
-      schema.type === 'record'
-        ? schema.fields.map(({ name, type }): [string, Json] => [
-            this.#name(name),
-            this.value(type),
-          ])
-        : this.#blocks((): [string, Json] => [this.#string(), this.value(schema.values)])
-    return new Map(entries)
+    if (schema.type === 'map') {
+      const entry = (): [string, Json] => [this.input.string(), this.value(schema.values)]
+      return new Map(this.#blocks(entry))
+    }
+    const members = new Map<string, Json>()
+    for (const { name, type } of schema.fields) members.set(this.#name(name), this.value(type))
+    return members
   }
 
   #blocks<Item>(read: () => Item): Item[] {
     const items: Item[] = []
-    for (let count = this.#blockCount(); count > 0; count = this.#blockCount()) {
+    for (let count = this.input.blockCount(); count > 0; count = this.input.blockCount()) {
       for (let i = 0; i < count; i++) items.push(read())
     }
     return items
   }
 
-  /** Reads the number of items in a block. A negative count is followed by the size in bytes. */
-  #blockCount(): number {
-    const count = Number(this.#long())
-    if (count < 0) this.#long()
-    return Math.abs(count)
-  }
-
-  #oneOf<Item>(items: readonly Item[]): Item {
-    const index = this.#long()
-    const item = items[Number(index)]
-    if (item !== undefined) return item
-    throw new Error(`invalid enum or union index ${index} at byte ${this.#at}`)
-  }
-
-  #float(value: number, type: 'float' | 'double'): Json {
+  #float(type: 'float' | 'double'): Json {
+    const value = this.input.float(type)
     if (!this.isAvroJson || !Number.isFinite(value)) return floatJson(value, type)
     // Avro prints a float as the double with the same value.
     return new JsonNumber(doubleText(value))
   }
 
   #binary(schema: Schema, length: number): Json {
-    const bytes = this.#take(length)
+    const bytes = this.input.take(length)
     const isRaw = this.isAvroJson || (this.isRow && logicalTypeOf(schema) === undefined)
     return isRaw ? bytes.toString('latin1') : toReadable(schema, bytes)
-  }
-
-  #boolean(): boolean {
-    const byte = this.#bytes[this.#advance(1)]!
-    if (byte <= 1) return byte === 1
-    throw new Error(`invalid boolean ${byte} at byte ${this.#at}`)
-  }
-
-  #string(): string {
-    return this.#utf8().toString()
-  }
-
-  #utf8(): Buffer {
-    const bytes = this.#take(this.#length())
-    if (isUtf8(bytes)) return bytes
-    throw new Error(`invalid UTF-8 in the string that ends at byte ${this.#at}`)
-  }
-
-  #int(): bigint {
-    const value = this.#long()
-    if (BigInt.asIntN(32, value) === value) return value
-    throw new Error(`invalid int ${value} at byte ${this.#at}`)
-  }
-
-  #length(): number {
-    const count = this.#long()
-    if (count >= 0n && count <= this.#bytes.length) return Number(count)
-    throw new Error(`invalid length ${count} at byte ${this.#at}`)
-  }
-
-  #long(): bigint {
-    const small = ONE_BYTE_LONGS[this.#bytes[this.#at] ?? 0x80]
-    if (small !== undefined) {
-      this.#advance(1)
-      return small
-    }
-    let value = 0n
-    for (let shift = 0n; shift < 70n; shift += 7n) {
-      const byte = this.#bytes[this.#advance(1)]!
-      value |= BigInt(byte & 0x7f) << shift
-      if (byte >= 0x80) continue
-      if (value >> 64n > 0n) throw new Error(`the varint at byte ${this.#at} exceeds 64 bits`)
-      return (value >> 1n) ^ -(value & 1n)
-    }
-    throw new Error(`unterminated varint at byte ${this.#at}`)
-  }
-
-  #take(length: number): Buffer {
-    return this.#bytes.subarray(this.#advance(length), this.#at)
-  }
-
-  /** Returns the previous position. */
-  #advance(length: number): number {
-    const end = this.#at + length
-    if (end > this.#bytes.length) throw new Error('unexpected end of data')
-    if (this.isRow && end > MAX_ROW_MIB * 2 ** 20)
-      throw new Error(`the row exceeds the limit of ${MAX_ROW_MIB} MiB`)
-    this.#at = end
-    return end - length
   }
 }

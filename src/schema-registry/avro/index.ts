@@ -1,13 +1,17 @@
 import type { Json } from '../../util/json.js'
-import type { AvroForm, Warn } from '../format.js'
-import { AmbiguousField, compareSchemas, type Mismatch } from './compare.js'
-import { decodeValue, validateValue } from './decode.js'
+import type { AvroForm, ExplainWork, RangeDecoder, Warn } from '../format.js'
+import { BinaryReader } from './binary-reader.js'
+import { compareSchemas, type Mismatch } from './compare.js'
+import { decodeField, decodeValue, validateValue } from './decode.js'
 import { encodeValue } from './encode.js'
+import { explainSchemas } from './explain.js'
 import { logicalTypeOf } from './logical-values.js'
 import { normaliseSchema } from './normalise.js'
 import { SchemaParser } from './parse.js'
 import { fromPayload, toPayload } from './payload.js'
 import { printSchema } from './print.js'
+import { AmbiguousField } from './resolution.js'
+import { resolveValue } from './resolve.js'
 import { isNamed, type Schema } from './schema.js'
 
 /** A schema text and the texts of its references, dependencies first. */
@@ -38,20 +42,42 @@ export const avro = {
     }
   },
 
+  explain: ({ reader, writer, isReaderNew }: ExplainWork) =>
+    explainSchemas(parse(reader).schema, parse(writer).schema, isReaderNew),
+
   present(source: Source, format: string): string | undefined {
     return format === 'resolved' ? printSchema(parse(source).schema, new Set()) : undefined
   },
 
   /** @param bytes exactly one value; see `decodeValue` */
-  decode(source: Source, bytes: Uint8Array, { isAvroJson, isPlainAvro }: AvroForm = {}): Json {
+  decode(source: Source, bytes: Buffer, { isAvroJson, isPlainAvro }: AvroForm = {}): Json {
     const schema = parseOnce(source)
-    return decodeValue(schema, isPlainAvro ? bytes : fromPayload(schema, bytes), isAvroJson)
+    const binary = isPlainAvro ? bytes : fromPayload(schema, bytes)
+    return decodeValue(schema, new BinaryReader(binary), isAvroJson)
+  },
+
+  /** Decodes a payload that `decode` accepts, as a consumer with another schema does. */
+  resolve(reader: Source, writer: Source, payload: Buffer): Json {
+    const [wanted, given] = [parseOnce(reader), parseOnce(writer)]
+    const binary = resolveValue(wanted, given, fromPayload(given, payload))
+    return decodeValue(wanted, new BinaryReader(binary))
+  },
+
+  /** Returns undefined if the schema is no record, or has no such field. */
+  rangeDecoder(source: Source, fieldName?: string): RangeDecoder | undefined {
+    const schema = parseOnce(source)
+    if (schema.type !== 'record') return undefined
+    if (fieldName === undefined)
+      return (bytes, start, end) => decodeValue(schema, new BinaryReader(bytes, start, end))
+    const field = schema.fields.find(({ name }) => name === fieldName)
+    if (field === undefined) return undefined
+    return (bytes, start, end) => decodeField(schema, field, new BinaryReader(bytes, start, end))
   },
 
   /** Returns a function that throws if its bytes are not exactly one value of the schema. */
-  validator(source: Source): (bytes: Uint8Array) => void {
+  validator(source: Source): (bytes: Buffer) => void {
     const schema = parseOnce(source)
-    return (bytes) => validateValue(schema, fromPayload(schema, bytes))
+    return (bytes) => validateValue(schema, new BinaryReader(fromPayload(schema, bytes)))
   },
 
   /** Returns the full name of a record, enum or fixed type. */

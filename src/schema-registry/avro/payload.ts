@@ -8,7 +8,7 @@ import type { Schema } from './schema.js'
 export const toPayload = ({ type }: Schema, binary: Buffer): Buffer =>
   type === 'bytes' ? binary.subarray(binary.findIndex((byte) => byte < 0x80) + 1) : binary
 
-export function fromPayload({ type }: Schema, payload: Uint8Array): Uint8Array {
+export function fromPayload({ type }: Schema, payload: Buffer): Buffer {
   if (type !== 'bytes') return payload
   const length = Buffer.alloc(sizeOfVarint(payload.length))
   writeVarint(length, 0, payload.length)

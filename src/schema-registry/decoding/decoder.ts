@@ -2,7 +2,7 @@ import type { Formats } from '../formats.js'
 import type { SubjectSchema } from '../model.js'
 import type { SchemaRegistry } from '../registry.js'
 import { RegistryError } from '../registry-error.js'
-import type { DecodedText } from './data-job.js'
+import type { DecodedText, DecodeOptions } from './data-job.js'
 import { type EncodedData, hasSizeOfLong } from './framing.js'
 
 /** The schema lookups that decoding needs. */
@@ -18,7 +18,6 @@ export type DecodedData = DecodedText & {
  *
  * @param subject the subject that clients register under, such as `orders-value`; it selects the
  *   context of the ids
- * @param withTypes whether to return the types that filters need
  * @returns one result for each input, undefined if its schema does not exist
  * @throws RegistryError if a lookup fails
  */
@@ -27,7 +26,7 @@ export async function decodedData(
   formats: Pick<Formats, 'decode'>,
   subject: string,
   data: readonly (EncodedData | undefined)[],
-  withTypes = false,
+  options: DecodeOptions = {},
 ): Promise<readonly (DecodedData | undefined)[]> {
   const decoded = data.map((): DecodedData | undefined => undefined)
   const indexesBySchema = new Map<number | string, number[]>()
@@ -43,7 +42,7 @@ export async function decodedData(
     const { id, guid, schemaType, version } = schema
     const about = { id, guid, subject: schema.subject, version, schemaType }
     const encoded = indexes.map((i) => data[i]!.data)
-    const texts = await formats.decode(schemaType, await schemas.source(schema), encoded, withTypes)
+    const texts = await formats.decode(schemaType, await schemas.source(schema), encoded, options)
     const isForOtherPart = subject.endsWith('-key') && schema.subject?.endsWith('-value')
     const problem = `it may be a 64-bit integer, and schema ${id} belongs to ${schema.subject}, not to ${subject}`
     for (const [n, i] of indexes.entries()) {

@@ -19,7 +19,7 @@ export const SCHEMA_HEADER_SUFFIX = '_schema_id'
 export const UNREGISTERED_ID = 2 ** 31 - 1
 const ID_MAGIC = 0
 const GUID_MAGIC = 1
-const ID_END = 5
+export const ID_END = 5
 const GUID_END = 17
 
 /** @returns undefined if the data references no schema */

@@ -8,6 +8,7 @@ import {
   type JsonBuilder,
   JsonNumber,
   printJson,
+  quoted,
 } from '../../util/json.js'
 import { shortestFloat } from './numbers.js'
 
@@ -48,7 +49,7 @@ export class TypedScalar extends JsonNumber {
     readonly type: ValueType,
     readonly value: string | JsonNumber,
   ) {
-    super(printJson(value))
+    super(typeof value === 'string' ? quoted(value) : value.text)
   }
 }
 
@@ -58,7 +59,7 @@ export class NamedBranch extends Map<string, Json> {}
 /** An object whose members a path can also select by other names. */
 export class AliasedObject extends Map<string, Json> {
   constructor(
-    members: Iterable<readonly [string, Json]>,
+    members: Iterable<readonly [string, Json]> | undefined,
     readonly aliases: FieldAliases,
   ) {
     super(members)

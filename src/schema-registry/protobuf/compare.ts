@@ -1,4 +1,4 @@
-import type { DescField, DescFile, DescMessage } from '@bufbuild/protobuf'
+import type { DescField, DescFile, DescMessage, DescOneof } from '@bufbuild/protobuf'
 import {
   FeatureSet_FieldPresence as Presence,
   FieldDescriptorProto_Type as Type,
@@ -36,7 +36,13 @@ export interface Difference {
   readonly description: string
 }
 
-interface Pair {
+/** A difference with the descriptors that it concerns, where a schema has one. */
+export interface LocatedDifference extends Difference {
+  readonly reader?: DescField | DescOneof | undefined
+  readonly writer?: DescField | DescMessage | undefined
+}
+
+export interface Pair {
   readonly reader: DescMessage
   readonly writer: DescMessage
   readonly path: string
@@ -44,13 +50,14 @@ interface Pair {
 
 /** @returns why `reader` cannot read data written with `writer` */
 export function compareFiles(reader: DescFile, writer: DescFile): Difference[] {
-  return new Comparison(reader, writer).run()
+  const { differences } = new Comparison(reader, writer).run()
+  return differences.map(({ errorType, description }) => ({ errorType, description }))
 }
 
-class Comparison {
+export class Comparison {
   readonly #reader: DescFile
   readonly #writer: DescFile
-  readonly #found: Difference[] = []
+  readonly #found: LocatedDifference[] = []
   /** A work queue, so that a long chain of message references cannot overflow the stack. */
   readonly #waiting: Pair[] = []
   readonly #seen = new Set<string>()
@@ -60,16 +67,23 @@ class Comparison {
     this.#writer = writer
   }
 
-  run(): Difference[] {
+  /** @returns also the messages that it has compared */
+  run(): { differences: readonly LocatedDifference[]; pairs: readonly Pair[] } {
     if (this.#reader.proto.package !== this.#writer.proto.package)
       this.#add('PACKAGE_CHANGED', '#/')
     this.#messages(this.#reader.messages, this.#writer.messages, '#')
     for (const pair of this.#waiting) this.#pair(pair)
-    return this.#found
+    return { differences: this.#found, pairs: this.#waiting }
   }
 
-  #add(errorType: Difference['errorType'], path: string): void {
-    this.#found.push({ errorType, description: DESCRIPTIONS[errorType].replace('*', () => path) })
+  #add(
+    errorType: Difference['errorType'],
+    path: string,
+    reader?: LocatedDifference['reader'],
+    writer?: LocatedDifference['writer'],
+  ): void {
+    const description = DESCRIPTIONS[errorType].replace('*', () => path)
+    this.#found.push({ errorType, description, reader, writer })
   }
 
   /**
@@ -82,7 +96,7 @@ class Comparison {
       const reader = byName.get(writer.name)
       const place = `${path}/${writer.name}`
       if (reader) this.#later({ reader, writer, path: place })
-      else this.#add('MESSAGE_REMOVED', place)
+      else this.#add('MESSAGE_REMOVED', place, undefined, writer)
     }
   }
 
@@ -99,12 +113,13 @@ class Comparison {
     for (const [number, field] of written) {
       const other = read.get(number)
       if (other) this.#field(other, field, `${path}/${number}`)
-      else if (isRequired(field)) this.#add('REQUIRED_FIELD_REMOVED', `${path}/${number}`)
+      else if (isRequired(field))
+        this.#add('REQUIRED_FIELD_REMOVED', `${path}/${number}`, undefined, field)
     }
     for (const [number, field] of read) {
       const other = written.get(number)
       if (isRequired(field) && (!other || other.oneof)) {
-        this.#add('REQUIRED_FIELD_ADDED', `${path}/${number}`)
+        this.#add('REQUIRED_FIELD_ADDED', `${path}/${number}`, field)
       }
     }
     this.#oneofs(reader, writer, written, path)
@@ -127,11 +142,13 @@ class Comparison {
       // Members are matched by number, so renaming the oneof does not hide a move.
       const before = oneof.fields.flatMap(({ number }) => written.get(number) ?? [])
       const moved = before.filter((field) => field.oneof === undefined).length
-      if (moved > 1) this.#add('MULTIPLE_FIELDS_MOVED_TO_ONEOF', place)
-      else if (moved === 1 && before.length > 1) this.#add('FIELD_MOVED_TO_EXISTING_ONEOF', place)
+      if (moved > 1) this.#add('MULTIPLE_FIELDS_MOVED_TO_ONEOF', place, oneof)
+      else if (moved === 1 && before.length > 1)
+        this.#add('FIELD_MOVED_TO_EXISTING_ONEOF', place, oneof)
       const numbers = new Set(oneof.fields.map(({ number }) => number))
-      for (const { number } of existing?.fields ?? []) {
-        if (!numbers.has(number)) this.#add('ONEOF_FIELD_REMOVED', `${place}/${number}`)
+      for (const field of existing?.fields ?? []) {
+        if (numbers.has(field.number)) continue
+        this.#add('ONEOF_FIELD_REMOVED', `${place}/${field.number}`, oneof, field)
       }
     }
   }
@@ -139,17 +156,17 @@ class Comparison {
   #field(reader: DescField, writer: DescField, path: string): void {
     if (reader.fieldKind === 'map' && writer.fieldKind === 'map') {
       if (scalarKindOfKey(reader) !== scalarKindOfKey(writer)) {
-        this.#add('FIELD_SCALAR_KIND_CHANGED', `${path}/1`)
+        this.#add('FIELD_SCALAR_KIND_CHANGED', `${path}/1`, reader, writer)
       }
       this.#value(reader, writer, `${path}/2`)
     } else if (reader.fieldKind === 'map' || writer.fieldKind === 'map') {
-      this.#add('FIELD_KIND_CHANGED', path)
+      this.#add('FIELD_KIND_CHANGED', path, reader, writer)
     } else if (this.#value(reader, writer, path)) {
       const isPackable = !['text', undefined].includes(scalarKind(reader))
       const [readLabel, writtenLabel] = [labelOf(reader), labelOf(writer)]
       // Like Confluent, compare only labels that both schemas spell out.
       const labelChanged = readLabel && writtenLabel && readLabel !== writtenLabel
-      if (isPackable && labelChanged) this.#add('FIELD_NUMERIC_LABEL_CHANGED', path)
+      if (isPackable && labelChanged) this.#add('FIELD_NUMERIC_LABEL_CHANGED', path, reader, writer)
     }
   }
 
@@ -162,20 +179,20 @@ class Comparison {
     const [readKind, writtenKind] = [scalarKind(reader), scalarKind(writer)]
     if (readKind !== undefined && writtenKind !== undefined) {
       if (readKind === writtenKind) return true
-      this.#add('FIELD_SCALAR_KIND_CHANGED', path)
+      this.#add('FIELD_SCALAR_KIND_CHANGED', path, reader, writer)
     } else if (reader.message && writer.message && isDelimited(reader) === isDelimited(writer)) {
       if (localName(reader.message) === localName(writer.message)) {
         this.#later({ reader: reader.message, writer: writer.message, path })
         return true
       }
-      this.#add('FIELD_NAMED_TYPE_CHANGED', path)
-    } else this.#add('FIELD_KIND_CHANGED', path)
+      this.#add('FIELD_NAMED_TYPE_CHANGED', path, reader, writer)
+    } else this.#add('FIELD_KIND_CHANGED', path, reader, writer)
     return false
   }
 }
 
 /** Strips the package, so that a type can move to or between imported files. */
-const localName = ({ typeName, file }: DescMessage): string =>
+export const localName = ({ typeName, file }: DescMessage): string =>
   file.proto.package === '' ? typeName : typeName.slice(file.proto.package.length + 1)
 
 /** Returns the label that the source text has. */
@@ -188,7 +205,8 @@ function labelOf(field: DescField): 'optional' | 'required' | 'repeated' | undef
 
 const isGroup = ({ proto }: DescField): boolean => proto.type === Type.GROUP
 
-const isRequired = ({ presence }: DescField): boolean => presence === Presence.LEGACY_REQUIRED
+export const isRequired = ({ presence }: DescField): boolean =>
+  presence === Presence.LEGACY_REQUIRED
 
 const isDelimited = (field: DescField): boolean =>
   'delimitedEncoding' in field && field.delimitedEncoding === true

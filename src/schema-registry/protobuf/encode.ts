@@ -16,7 +16,7 @@ export function encodeRecord(schema: Schema, message: DescMessage, value: Json):
 }
 
 /** Returns the serialized indexes that select a message. */
-export function indexPrefix(schema: Schema, message: DescMessage): Buffer {
+function indexPrefix(schema: Schema, message: DescMessage): Buffer {
   const indexes = indexesOf(schema, message)
   // A single zero abbreviates the first message.
   const prefix = indexes.join() === '0' ? [0] : [indexes.length, ...indexes].flatMap(zigZagVarint)

@@ -1,16 +1,23 @@
 import { ScalarType, toBinary } from '@bufbuild/protobuf'
-import { FileDescriptorProtoSchema, isWrapperDesc } from '@bufbuild/protobuf/wkt'
+import {
+  FileDescriptorProtoSchema,
+  hasCustomJsonRepresentation,
+  isWrapperDesc,
+} from '@bufbuild/protobuf/wkt'
 import type { Json } from '../../util/json.js'
-import { compareFiles, type Difference } from './compare.js'
-import { encodeRecord, findMessage, indexPrefix } from './encode.js'
+import type { ExplainWork, RangeDecoder } from '../format.js'
+import { compareFiles, type Difference, localName } from './compare.js'
+import { encodeRecord, findMessage } from './encode.js'
+import { explainFiles } from './explain.js'
 import { load, type Source } from './load.js'
-import { messageAt } from './message-indexes.js'
+import { indexesOf, messageAt, splitPayload } from './message-indexes.js'
 import { parse } from './parse.js'
 import { printFile } from './print/index.js'
-import { decodeRecord } from './records.js'
+import { aliasesOf, decodeField, decodeRecord } from './records.js'
 import { sortFile, withoutExtensions } from './sort.js'
 import { newSourceDetails } from './source-details.js'
 import { validateMessage } from './wire-check.js'
+import { WireReader } from './wire-reader.js'
 
 /** The Protobuf `SchemaFormat`, plus record encoding and decoding. */
 export const protobuf = {
@@ -26,6 +33,9 @@ export const protobuf = {
 
   compare: (reader: Source, writer: Source): readonly Difference[] =>
     compareFiles(load(reader).file, load(writer).file),
+
+  explain: ({ reader, writer, isReaderNew }: ExplainWork) =>
+    explainFiles(load(reader).file, load(writer).file, isReaderNew),
 
   present(source: Source, format: string): string | undefined {
     if (format !== 'serialized' && format !== 'ignore_extensions') return undefined
@@ -43,11 +53,43 @@ export const protobuf = {
    * @param indexes the message indexes from that prefix
    * @throws Error if the bytes are malformed
    */
-  decode: (source: Source, indexes: readonly number[], bytes: Uint8Array): Json =>
-    decodeRecord(load(source), indexes, bytes),
+  decode(source: Source, indexes: readonly number[], bytes: Buffer): Json {
+    const schema = load(source)
+    return decodeRecord(schema.registry, messageAt(schema, indexes), new WireReader(bytes))
+  },
+
+  /** Returns the message indexes of a payload, and the bytes of its message; see `splitPayload`. */
+  split: (source: Source, payload: Buffer) => splitPayload(load(source), payload),
+
+  /**
+   * Returns the indexes of a message (default: the first).
+   *
+   * @throws TypeError if there is no such message
+   */
+  indexesOf: (source: Source, name?: string): readonly number[] =>
+    indexesOf(load(source), findMessage(load(source).file, name)),
+
+  /** Returns the name of a message without its package. */
+  localName: (source: Source, indexes: readonly number[]): string =>
+    localName(messageAt(load(source), indexes)),
+
+  /** Decodes only the first message of the schema. Returns undefined if it has no such field. */
+  rangeDecoder(source: Source, fieldName?: string): RangeDecoder | undefined {
+    const { file, registry } = load(source)
+    const [desc] = file.messages
+    if (desc === undefined || hasCustomJsonRepresentation(desc)) return undefined
+    const name = aliasesOf(desc).get(fieldName ?? '') ?? fieldName
+    const field = desc.fields.find((each) => each.name === name)
+    if (fieldName !== undefined && field === undefined) return undefined
+    return (bytes, start, end) => {
+      if (start === end || bytes[start] !== 0) return undefined
+      const reader = new WireReader(bytes, start + 1, end)
+      return field ? decodeField(registry, field, reader) : decodeRecord(registry, desc, reader)
+    }
+  },
 
   /** Returns a function that takes the arguments of `decode`, and throws if the record is invalid. */
-  validator(source: Source): (indexes: readonly number[], bytes: Uint8Array) => void {
+  validator(source: Source): (indexes: readonly number[], bytes: Buffer) => void {
     const schema = load(source)
     return (indexes, bytes) => validateMessage(schema.registry, messageAt(schema, indexes), bytes)
   },
@@ -78,10 +120,6 @@ export const protobuf = {
     }
     return types
   },
-
-  /** Returns the serialized indexes of a message. @throws TypeError if there is no such message */
-  messageIndexes: (source: Source, name?: string): Buffer =>
-    indexPrefix(load(source), findMessage(load(source).file, name)),
 
   /** Returns the full name of the message that the indexes select. */
   messageName: (source: Source, indexes: readonly number[]): string =>

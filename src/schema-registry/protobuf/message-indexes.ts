@@ -1,4 +1,5 @@
 import type { DescMessage } from '@bufbuild/protobuf'
+import { messagePath } from '../decoding/framing.js'
 import type { Schema } from './load.js'
 
 /**
@@ -13,6 +14,26 @@ export function messageAt(schema: Schema, indexes: readonly number[]): DescMessa
   for (const index of inner) message = message && indexedTypes(schema, message)[index]
   if (message) return message
   throw new Error(`the schema has no message at [${[first, ...inner].join(', ')}]`)
+}
+
+/** The lowest tag. A list of up to three indexes starts with a lower byte. */
+const FIRST_TAG = 8
+
+/**
+ * Separates the message indexes of a payload from its message. Some Node.js clients omit the indexes.
+ *
+ * @returns the indexes, which are empty if there are none, and the message's bytes
+ * @throws Error if the indexes are malformed
+ */
+export function splitPayload(schema: Schema, payload: Buffer): [readonly number[], Buffer] {
+  try {
+    const [indexes, end] = messagePath(payload)
+    if (payload[0]! >= FIRST_TAG) messageAt(schema, indexes)
+    return [indexes, payload.subarray(end)]
+  } catch (error) {
+    if (payload[0]! < FIRST_TAG) throw error
+    return [[], payload]
+  }
 }
 
 /** Returns the indexes that select a message of the schema. */

@@ -1,24 +1,19 @@
 import {
-  type DescExtension,
   type DescField,
   type DescMessage,
   fromBinary,
-  getExtension,
-  isMessage,
   type Registry,
   ScalarType,
   toJson,
 } from '@bufbuild/protobuf'
-import { type ReflectMessage, reflect, type ScalarValue } from '@bufbuild/protobuf/reflect'
-import { BinaryWriter } from '@bufbuild/protobuf/wire'
+import { WireType } from '@bufbuild/protobuf/wire'
 import {
-  type Any,
+  AnySchema,
   hasCustomJsonRepresentation,
   isWrapperDesc,
   FeatureSet_FieldPresence as Presence,
 } from '@bufbuild/protobuf/wkt'
-import type { Json, JsonObject } from '../../util/json.js'
-import { isBytes } from '../../util/realms.js'
+import { type Json, JsonNumber, type JsonObject } from '../../util/json.js'
 import {
   AliasedObject,
   type FieldAliases,
@@ -27,83 +22,206 @@ import {
   TypedScalar,
 } from '../decoding/typed-json.js'
 import { ANY, packedType, UNKNOWN_FIELDS } from './json-mapping.js'
-import type { Schema } from './load.js'
-import { messageAt } from './message-indexes.js'
-import { checkWireFormat } from './wire-check.js'
+import { checkWireFormat, type Field, fieldOf, wireTypeOf } from './wire-check.js'
+import { WireReader } from './wire-reader.js'
+import { readScalar, zeroReader } from './wire-scalars.js'
 
 /** Far above the default maximum record size of a broker. */
 const BYTES_MAX = 8 * 2 ** 20
 const VALUES_MAX = 100_000
 /** Limits the nesting of `Any` messages. */
 const ANY_DEPTH_MAX = 10
+const NO_BYTES = Buffer.alloc(0)
+const LONG_TYPES: readonly unknown[] = [ScalarType.INT64, ScalarType.UINT64]
 
 /**
  * Decodes a record. Fields keep their schema names, unsafe 64-bit integers become strings, and bytes
  * become Base64.
  *
- * @param indexes the path to the message: its index in the file, then in each enclosing message. Empty
- *   selects the first message
  * @throws Error if the bytes are malformed or exceed a limit
  */
-export function decodeRecord(schema: Schema, indexes: readonly number[], bytes: Uint8Array): Json {
-  if (bytes.length > BYTES_MAX) throw new Error(`the record has more than ${BYTES_MAX} bytes`)
-  return new RecordDecoder(schema.registry).decode(messageAt(schema, indexes), bytes)
+export function decodeRecord(registry: Registry, desc: DescMessage, reader: WireReader): Json {
+  return checkedDecoder(registry, desc, reader).message(desc, reader)
 }
 
+/** Like {@link decodeRecord}, but only checks the other fields. @returns undefined if the field is not shown */
+export function decodeField(
+  registry: Registry,
+  field: DescField,
+  reader: WireReader,
+): Json | undefined {
+  const decoder = checkedDecoder(registry, field.parent, reader)
+  return decoder.field(field, decoder.collect(field.parent, reader, field).values)
+}
+
+function checkedDecoder(registry: Registry, desc: DescMessage, reader: WireReader): RecordDecoder {
+  const { position, end } = reader
+  if (end - position > BYTES_MAX) throw new Error(`the record has more than ${BYTES_MAX} bytes`)
+  checkWireFormat(registry, desc, reader)
+  reader.position = position
+  return new RecordDecoder(registry)
+}
+
+/** The occurrences of a field: its last scalar, its items, its entries, or the parts of its message. */
+type Collected = Json | Json[] | Record<string, Json> | WireReader[]
+
+interface CollectedFields {
+  readonly values: Map<Field, Collected>
+  /** The fields that the schema does not define, with their tags. */
+  readonly unknown: Buffer[]
+}
+
+/** Decodes data that has passed `checkWireFormat`. */
 class RecordDecoder {
-  readonly #registry: Registry
   #values = 0
   #anyDepth = 0
 
-  constructor(registry: Registry) {
-    this.#registry = registry
-  }
+  constructor(private readonly registry: Registry) {}
 
-  decode(desc: DescMessage, bytes: Uint8Array): Json {
-    checkWireFormat(this.#registry, desc, bytes)
-    return this.#message(reflect(desc, fromBinary(desc, bytes)))
-  }
-
-  #message(value: ReflectMessage): Json {
-    const { desc, message } = value
-    if (desc.typeName === ANY) return this.#unpack(message as Any) ?? this.#fields(value)
-    if (!hasCustomJsonRepresentation(desc)) return this.#fields(value)
-    if (isWrapperDesc(desc)) return wrapped(value.get(desc.fields[0]), desc)
-    const json = toJson(desc, message)
+  message(desc: DescMessage, reader: WireReader): Json {
+    if (!hasCustomJsonRepresentation(desc)) return this.#fields(desc, reader)
+    if (desc.typeName === ANY) return this.#unpack(reader.rest) ?? this.#fields(desc, reader)
+    if (isWrapperDesc(desc)) {
+      const [field] = desc.fields
+      const value = this.field(field, this.collect(desc, reader).values)!
+      if (!LONG_TYPES.includes(field.scalar)) return value
+      // As in ProtoJSON, a wrapped 64-bit integer is always a string.
+      const digits = (value as TypedScalar).value
+      return new TypedScalar('number', digits instanceof JsonNumber ? digits.text : digits)
+    }
+    const json = toJson(desc, fromBinary(desc, reader.rest))
     const { name } = desc
     return name === 'Timestamp' || name === 'Duration'
       ? new TypedScalar(name, json as string)
       : dynamic(json)
   }
 
-  #fields(value: ReflectMessage): Json {
-    const shown = value.fields.filter(
-      (field) => value.isSet(field) || (!field.oneof && !hasPresence(field)),
-    )
-    const members = new AliasedObject(
-      shown.map((field) => [field.name, this.#field(value, field)]),
-      aliasesOf(value.desc),
-    )
-    let unknown: BinaryWriter | undefined
-    for (const { no, wireType, data } of value.getUnknown() ?? []) {
-      const extension = this.#registry.getExtensionFor(value.desc, no)
-      if (extension === undefined) {
-        unknown = (unknown ?? new BinaryWriter()).tag(no, wireType).raw(data)
+  #fields(desc: DescMessage, reader: WireReader): Json {
+    const { values, unknown } = this.collect(desc, reader)
+    const members = new AliasedObject(undefined, aliasesOf(desc))
+    for (const field of desc.fields) {
+      const value = this.field(field, values)
+      if (value !== undefined) members.set(field.name, value)
+    }
+    for (const field of values.keys()) {
+      if (field.kind === 'extension') members.set(`[${field.typeName}]`, this.field(field, values)!)
+    }
+    if (unknown.length === 0) return members
+    const text = Buffer.concat(unknown).toString('base64')
+    return members.set(UNKNOWN_FIELDS, new TypedScalar('string', text))
+  }
+
+  /** @param only omits the fields that cannot change this one */
+  collect(desc: DescMessage, reader: WireReader, only?: DescField): CollectedFields {
+    const fields: CollectedFields = { values: new Map(), unknown: [] }
+    for (let start = reader.position; reader.nextTag(); start = reader.position) {
+      if (only !== undefined && only.number !== reader.number && only.oneof === undefined) {
+        reader.skip()
         continue
       }
-      const key = `[${extension.typeName}]`
-      if (!members.has(key)) members.set(key, this.#extension(value, extension))
+      const field = fieldOf(this.registry, desc, reader.number)
+      if (field !== undefined) {
+        this.#add(field, reader, fields.values)
+        continue
+      }
+      reader.skip()
+      fields.unknown.push(reader.bytes.subarray(start, reader.position))
     }
-    return unknown ? members.set(UNKNOWN_FIELDS, scalar(unknown.finish())) : members
+    return fields
+  }
+
+  #add(field: Field, reader: WireReader, values: Map<Field, Collected>): void {
+    for (const other of field.oneof?.fields ?? []) if (other !== field) values.delete(other)
+    if (field.fieldKind === 'scalar' || field.fieldKind === 'enum') {
+      values.set(field, this.#scalar(field, reader))
+    } else if (field.fieldKind === 'map') {
+      if (!values.has(field)) values.set(field, Object.create(null))
+      this.#addEntry(field, reader.delimited(), values.get(field) as Record<string, Json>)
+    } else {
+      if (!values.has(field)) values.set(field, [])
+      const items = values.get(field)
+      if (field.fieldKind === 'list') this.#addItems(field, reader, items as Json[])
+      else (items as WireReader[]).push(messageReader(reader))
+    }
+  }
+
+  #addItems(field: Field, reader: WireReader, items: Json[]): void {
+    if (field.message !== undefined) {
+      items.push(this.#child(field.message, [messageReader(reader)]))
+    } else if (reader.wireType === wireTypeOf(field.enum ?? field.scalar!)) {
+      items.push(this.#scalar(field, reader))
+    } else {
+      const packed = reader.delimited()
+      while (!packed.isAtEnd) items.push(this.#scalar(field, packed))
+    }
+  }
+
+  #addEntry(
+    field: DescField & { fieldKind: 'map' },
+    entry: WireReader,
+    entries: Record<string, Json>,
+  ): void {
+    let key = readScalar(field.mapKey, zeroReader())
+    let value: Json | undefined
+    const parts: WireReader[] = []
+    while (entry.nextTag()) {
+      if (entry.number === 1) key = readScalar(field.mapKey, entry)
+      else if (field.message) parts.push(entry.delimited())
+      else value = this.#scalar(field, entry)
+    }
+    const name = key instanceof TypedScalar ? key.value : key
+    entries[name instanceof JsonNumber ? name.text : String(name)] = field.message
+      ? this.#child(field.message, parts)
+      : (value ?? this.#zero(field))
+  }
+
+  /** Returns undefined for an unset field that has presence. */
+  field(field: Field, values: ReadonlyMap<Field, Collected>): Json | undefined {
+    const value = values.get(field)
+    if (field.fieldKind === 'list') return (value as Json[] | undefined) ?? []
+    if (field.fieldKind === 'map') return new Map(Object.entries(value ?? {}))
+    if (value === undefined)
+      return field.presence === Presence.IMPLICIT && !field.oneof ? this.#zero(field) : undefined
+    return field.message ? this.#child(field.message, value as WireReader[]) : (value as Json)
+  }
+
+  /** A message that occurs several times is merged, which equals joining its bytes. */
+  #child(desc: DescMessage, parts: readonly WireReader[]): Json {
+    this.#count()
+    if (parts.length === 1) return this.message(desc, parts[0]!)
+    const bytes = parts.length === 0 ? NO_BYTES : Buffer.concat(parts.map(({ rest }) => rest))
+    return this.message(desc, new WireReader(bytes))
+  }
+
+  #zero(field: Field): Json {
+    if (field.enum === undefined) return this.#scalar(field, zeroReader())
+    return new TypedScalar('enum', field.enum.values[0]!.name)
+  }
+
+  #scalar(field: Field, reader: WireReader): Json {
+    this.#count()
+    if (field.enum === undefined) return readScalar(field.scalar!, reader)
+    const number = reader.int32()
+    const symbol = field.enum.value[number]?.name
+    return symbol === undefined ? integerJson(number) : new TypedScalar('enum', symbol)
+  }
+
+  #count(): void {
+    if (++this.#values > VALUES_MAX) {
+      throw new Error(`the record has more than ${VALUES_MAX} values`)
+    }
   }
 
   /** Returns undefined if the type is unknown or the content is not a value of it. */
-  #unpack({ typeUrl, value }: Any): Json | undefined {
-    const type = typeUrl.includes('/') && packedType(this.#registry, typeUrl)
+  #unpack(bytes: Buffer): Json | undefined {
+    const { typeUrl, value } = fromBinary(AnySchema, bytes)
+    const type = typeUrl.includes('/') && packedType(this.registry, typeUrl)
     if (!type || this.#anyDepth >= ANY_DEPTH_MAX) return undefined
     this.#anyDepth++
     try {
-      const content = this.decode(type, value)
+      const packed = Buffer.from(value.buffer, value.byteOffset, value.length)
+      checkWireFormat(this.registry, type, new WireReader(packed))
+      const content = this.message(type, new WireReader(packed))
       const members = hasCustomJsonRepresentation(type)
         ? new Map([['value', content]])
         : (content as JsonObject)
@@ -114,45 +232,15 @@ class RecordDecoder {
       this.#anyDepth--
     }
   }
-
-  #extension({ message }: ReflectMessage, extension: DescExtension): Json {
-    const desc = extension.message
-    const one = (item: unknown): Json => {
-      if (desc === undefined) return this.#one(item, extension)
-      // getExtension converts a Struct, and a wrapper that is not repeated, to plain values.
-      if (desc.typeName === 'google.protobuf.Struct') return dynamic(item)
-      return isMessage(item) ? this.#one(reflect(desc, item), extension) : wrapped(item, desc)
-    }
-    const value = getExtension(message, extension)
-    return Array.isArray(value) ? value.map(one) : one(value)
-  }
-
-  #field(value: ReflectMessage, field: DescField): Json {
-    if (field.fieldKind === 'list') {
-      return Array.from(value.get(field), (item) => this.#one(item, field))
-    }
-    if (field.fieldKind !== 'map') return this.#one(value.get(field), field)
-    return new Map(
-      Array.from(value.get(field), ([key, item]) => [String(key), this.#one(item, field)]),
-    )
-  }
-
-  #one(value: unknown, field: DescField | DescExtension): Json {
-    if (++this.#values > VALUES_MAX) {
-      throw new Error(`the record has more than ${VALUES_MAX} values`)
-    }
-    if (field.message) return this.#message(value as ReflectMessage)
-    const symbol = field.enum?.value[value as number]?.name
-    return symbol === undefined
-      ? scalar(value as ScalarValue, field.scalar)
-      : new TypedScalar('enum', symbol)
-  }
 }
+
+const messageReader = (reader: WireReader): WireReader =>
+  reader.wireType === WireType.StartGroup ? reader.group() : reader.delimited()
 
 const ALIASES = new WeakMap<DescMessage, FieldAliases>()
 
 /** A field's own name takes precedence over another field's ProtoJSON name. */
-function aliasesOf(desc: DescMessage): FieldAliases {
+export function aliasesOf(desc: DescMessage): FieldAliases {
   let aliases = ALIASES.get(desc)
   if (aliases === undefined) {
     const names = new Set(desc.fields.map(({ name }) => name))
@@ -162,23 +250,6 @@ function aliasesOf(desc: DescMessage): FieldAliases {
   }
   return aliases
 }
-
-const hasPresence = ({ presence, fieldKind }: DescField): boolean =>
-  presence !== Presence.IMPLICIT && fieldKind !== 'list' && fieldKind !== 'map'
-
-function scalar(value: ScalarValue, type?: ScalarType): Json {
-  if (isBytes(value)) return new TypedScalar('string', Buffer.from(value).toString('base64'))
-  if (typeof value === 'boolean') return value
-  if (typeof value === 'string') return new TypedScalar('string', value)
-  if (typeof value === 'bigint') return integerJson(value)
-  return floatJson(value, type === ScalarType.FLOAT ? 'float' : 'double')
-}
-
-/** Formats the value of a wrapper type. As in ProtoJSON, a 64-bit integer is always a string. */
-const wrapped = (value: unknown, { fields }: DescMessage): Json =>
-  typeof value === 'bigint'
-    ? new TypedScalar('number', String(value))
-    : scalar(value as ScalarValue, fields[0]!.scalar)
 
 /** Converts the content of a `Struct`, `ListValue` or `Value`. */
 function dynamic(value: unknown): Json {

@@ -6,13 +6,11 @@ import {
   type Registry,
   ScalarType,
 } from '@bufbuild/protobuf'
-import { BinaryReader, WireType } from '@bufbuild/protobuf/wire'
+import { WireType } from '@bufbuild/protobuf/wire'
 import { hasCustomJsonRepresentation } from '@bufbuild/protobuf/wkt'
-import { isUtf8 } from '../../env/values.js'
 import { RequiredFields } from './required-fields.js'
+import { MAX_DEPTH, WireReader } from './wire-reader.js'
 
-/** The default recursion limit of Protobuf parsers. */
-const MAX_DEPTH = 100
 /** The scalar types that are not varints. */
 const WIRE_TYPES: Partial<Record<ScalarType, WireType>> = {
   [ScalarType.STRING]: WireType.LengthDelimited,
@@ -25,25 +23,37 @@ const WIRE_TYPES: Partial<Record<ScalarType, WireType>> = {
   [ScalarType.SFIXED32]: WireType.Bit32,
 }
 
-type Field = DescField | DescExtension
+export type Field = DescField | DescExtension
 
 const fieldsByNumber = new WeakMap<DescMessage, ReadonlyMap<number, Field>>()
 
+/** Finds a field or an extension of a message. */
+export function fieldOf(registry: Registry, desc: DescMessage, number: number): Field | undefined {
+  let fields = fieldsByNumber.get(desc)
+  if (fields === undefined) {
+    fields = new Map(desc.fields.map((each) => [each.number, each]))
+    fieldsByNumber.set(desc, fields)
+  }
+  return fields.get(number) ?? registry.getExtensionFor(desc, number)
+}
+
+export const wireTypeOf = (type: ScalarType | DescEnum): WireType =>
+  (typeof type === 'number' && WIRE_TYPES[type]) || WireType.Varint
+
 /**
- * Checks the wire types, lengths, strings and closed enums of a message. `fromBinary` reads each field as the schema's
- * type regardless of its wire type, so it returns wrong values for the data of another schema. It can
- * also drop a number that a closed enum does not define.
+ * Checks the wire types, lengths, strings and closed enums of a message. Without this check, the data of
+ * another schema would be decoded to wrong values.
  *
  * @throws Error
  */
-export function checkWireFormat(registry: Registry, root: DescMessage, bytes: Uint8Array): void {
-  new WireCheck(registry).message(root, new BinaryReader(bytes), undefined)
+export function checkWireFormat(registry: Registry, root: DescMessage, reader: WireReader): void {
+  new WireCheck(registry).message(root, reader, undefined)
 }
 
 /** Like {@link checkWireFormat}, but also checks required fields. It builds no values, so it has no size limit. */
-export function validateMessage(registry: Registry, root: DescMessage, bytes: Uint8Array): void {
+export function validateMessage(registry: Registry, root: DescMessage, bytes: Buffer): void {
   const required = new RequiredFields(root)
-  new WireCheck(registry).message(root, new BinaryReader(bytes), required)
+  new WireCheck(registry).message(root, new WireReader(bytes), required)
   required.check()
 }
 
@@ -55,34 +65,30 @@ class WireCheck {
   /** @param group the field number, if an end-group tag ends the message */
   message(
     desc: DescMessage,
-    reader: BinaryReader,
+    reader: WireReader,
     required: RequiredFields | undefined,
     group?: number,
   ): void {
-    while (reader.pos < reader.len) {
-      const [number, wireType] = reader.tag()
+    while (reader.nextTag()) {
+      const { number, wireType } = reader
       if (wireType === WireType.EndGroup) {
         if (number === group) return
         throw new Error(`${desc} has an unmatched end-group tag`)
       }
       const field = this.#fieldOf(desc, number)
       required?.add(number)
-      if (field === undefined) reader.skip(wireType, number)
+      if (field === undefined) reader.skip()
       else if (field.fieldKind !== 'map') this.#value(field, reader, wireType, required)
       else {
         requireWireType(field, wireType, WireType.LengthDelimited)
-        this.#entry(field, field.mapKey, new BinaryReader(reader.bytes()), required)
+        this.#entry(field, field.mapKey, reader.delimited(), required)
       }
     }
     if (group !== undefined) throw new Error(`${desc} has no end-group tag`)
   }
 
   #fieldOf(desc: DescMessage, number: number): Field | undefined {
-    if (!fieldsByNumber.has(desc)) {
-      fieldsByNumber.set(desc, new Map(desc.fields.map((each) => [each.number, each])))
-    }
-    const field =
-      fieldsByNumber.get(desc)!.get(number) ?? this.registry.getExtensionFor(desc, number)
+    const field = fieldOf(this.registry, desc, number)
     // The JSON form of a well-known type cannot hold unknown fields.
     if (!field && hasCustomJsonRepresentation(desc))
       throw new Error(`${desc} has no field ${number}`)
@@ -92,11 +98,11 @@ class WireCheck {
   #entry(
     field: Field,
     key: ScalarType,
-    reader: BinaryReader,
+    reader: WireReader,
     parent: RequiredFields | undefined,
   ): void {
-    while (reader.pos < reader.len) {
-      const [number, wireType] = reader.tag()
+    while (reader.nextTag()) {
+      const { number, wireType } = reader
       if (number === 1) checkScalar(field, key, reader, wireType)
       else if (number === 2) this.#value(field, reader, wireType, parent)
       else throw new Error(`an entry of ${field} has the unknown field ${number}`)
@@ -105,7 +111,7 @@ class WireCheck {
 
   #value(
     field: Field,
-    reader: BinaryReader,
+    reader: WireReader,
     wireType: WireType,
     parent: RequiredFields | undefined,
   ): void {
@@ -122,7 +128,7 @@ class WireCheck {
     const required =
       parent && (isSingular ? parent.child(number, message) : new RequiredFields(message))
     if (isGroup) this.message(message, reader, required, number)
-    else this.message(message, new BinaryReader(reader.bytes()), required)
+    else this.message(message, reader.delimited(), required)
     if (!isSingular) required?.check()
     this.#depth--
   }
@@ -131,17 +137,17 @@ class WireCheck {
 function checkScalar(
   field: Field,
   type: ScalarType | DescEnum,
-  reader: BinaryReader,
+  reader: WireReader,
   wireType: WireType,
 ): void {
-  const expected = (typeof type === 'number' && WIRE_TYPES[type]) || WireType.Varint
+  const expected = wireTypeOf(type)
   if (
     field.fieldKind === 'list' &&
     wireType === WireType.LengthDelimited &&
     expected !== wireType
   ) {
-    const packed = new BinaryReader(reader.bytes())
-    while (packed.pos < packed.len) checkScalar(field, type, packed, expected)
+    const packed = reader.delimited()
+    while (!packed.isAtEnd) checkScalar(field, type, packed, expected)
     return
   }
   requireWireType(field, wireType, expected)
@@ -149,7 +155,7 @@ function checkScalar(
     const number = reader.int32()
     if (!type.open && !type.value[number]) throw new Error(`${type} has no value ${number}`)
   } else if (type !== ScalarType.STRING) reader.skip(wireType)
-  else if (!isUtf8(reader.bytes())) throw new Error(`${field} is not valid UTF-8`)
+  else if (!reader.skipString()) throw new Error(`${field} is not valid UTF-8`)
 }
 
 function requireWireType(field: Field, actual: WireType, expected: WireType): void {

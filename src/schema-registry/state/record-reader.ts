@@ -24,6 +24,10 @@ export function readKey(bytes: Buffer): RegistryKey | undefined {
   }
 }
 
+/** Returns the `seq` of a key that Redpanda has written. */
+export const expectedOffset = (key: Buffer): number | undefined =>
+  key.includes('"seq"') ? JSON.parse(key.toString()).seq : undefined
+
 /** @throws Error if the value is malformed */
 export function readSchema(
   { subject, version }: { readonly subject: string; readonly version: number },

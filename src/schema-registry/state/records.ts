@@ -10,6 +10,7 @@ export type RegistryKey =
 
 /** A record read from `_schemas`. */
 export interface StoredRecord {
+  readonly offset?: number
   readonly key: Buffer | null
   readonly value: Buffer | null
   /** Milliseconds since the Unix epoch. */

@@ -1,8 +1,9 @@
 import type { SchemaSource } from '../format.js'
 import type { SchemaContent, SchemaReference, SubjectSchema } from '../model.js'
+import { type Referrer, sourceOf } from '../references.js'
 import { invalidSchema } from '../registry-error.js'
 import { isSameContent } from './content.js'
-import { readKey, readSchema } from './record-reader.js'
+import { expectedOffset, readKey, readSchema } from './record-reader.js'
 import {
   keyBytes,
   LAST_ID_CONTEXT,
@@ -20,9 +21,6 @@ import {
   referredSubject,
 } from './subject-name.js'
 
-/** Maximum number of direct and transitive references of one schema. */
-export const MAX_REFERENCES = 1000
-
 /** The registry state, which changes only by replaying the records of `_schemas`. */
 export class SchemaState {
   readonly settings = new RegistrySettings()
@@ -39,12 +37,15 @@ export class SchemaState {
   /** Equivalent key spellings that older registries wrote, by canonical key. */
   readonly #legacyKeys = new MultiMap<string, string>()
 
+  /** The last offset that a writer has expected and received. */
+  #lastExpectedOffset = -1
+
   /** @returns false if the record is not a registry record, which leaves the state unchanged */
   replay(record: StoredRecord): boolean {
     if (record.key === null) return false
     try {
       const key = readKey(record.key)
-      if (key === undefined) return true
+      if (key === undefined || this.#hasLostRace(record)) return true
       this.#replay(key, record)
       this.#trackKey(String(keyBytes(key)), String(record.key), record.value === null)
       return true
@@ -125,23 +126,8 @@ export class SchemaState {
    * @param isNew whether to exclude soft-deleted versions
    * @throws RegistryError INVALID_SCHEMA
    */
-  source(subject: string, { schema, references }: Sourced, isNew = false): SchemaSource {
-    const found = new Map<string, string>()
-    const seen = new Set<string>()
-    const visit = (referrer: string, those: readonly SchemaReference[]): void => {
-      for (const reference of those) {
-        if (seen.has(reference.name)) continue
-        seen.add(reference.name)
-        if (seen.size > MAX_REFERENCES) {
-          throw invalidSchema(`the schema references more than ${MAX_REFERENCES} schemas`)
-        }
-        const target = this.referred(referrer, reference, isNew)
-        visit(target.subject, target.references)
-        found.set(reference.name, target.schema)
-      }
-    }
-    visit(subject, references)
-    return { schema, references: [...found].map(([name, schema]) => ({ name, schema })) }
+  source(subject: string, schema: Referrer, isNew = false): SchemaSource {
+    return sourceOf(subject, schema, (reference) => this.referred('', reference, isNew))
   }
 
   /** @throws RegistryError INVALID_SCHEMA */
@@ -155,6 +141,18 @@ export class SchemaState {
     if (found !== undefined) return found
     const which = `subject "${subject}" and version ${reference.version}`
     throw invalidSchema(`No schema reference found for ${which}`)
+  }
+
+  /**
+   * Redpanda's nodes put the offset that they expect into the key, and ignore a record if another one has
+   * taken that offset. In a copy of the topic, the offsets can differ without a race.
+   */
+  #hasLostRace({ key, value, offset }: StoredRecord): boolean {
+    const expected = value === null ? undefined : expectedOffset(key!)
+    if (expected === undefined) return false
+    if (expected !== offset) return expected <= this.#lastExpectedOffset
+    this.#lastExpectedOffset = expected
+    return false
   }
 
   #replay(key: RegistryKey, record: StoredRecord): void {
@@ -236,8 +234,6 @@ export class SchemaState {
     if (id > this.lastId(context)) this.#lastIds.set(context, id)
   }
 }
-
-type Sourced = Pick<SchemaContent, 'schema' | 'references'>
 
 /** The version number that selects the latest version. */
 export const LATEST = -1

@@ -16,8 +16,11 @@ const [first, last = first] = (process.env.RANDOM_RECORDS_SEEDS ?? ciOrSoak('1-1
 export const SEEDS = [first!, last!] as const
 const PYTHON = process.env.SAMSA_TEST_SERIALIZERS ?? 'python3'
 
-/** Runs a command of `reference.py`. */
-export async function reference<T>(...args: string[]): Promise<T[]> {
-  const command = ['-B', 'test/compat/random-records/reference.py', ...args]
+/** Runs a script of this folder that prints a JSON list. */
+export async function runScript<T>(script: string, ...args: string[]): Promise<T[]> {
+  const command = ['-B', `test/compat/random-records/${script}`, ...args]
   return JSON.parse((await promisify(execFile)(PYTHON, command, { maxBuffer: 2 ** 28 })).stdout)
 }
+
+/** Runs a command of `reference.py`. */
+export const reference = <T>(...args: string[]): Promise<T[]> => runScript('reference.py', ...args)

@@ -36,6 +36,7 @@ function runFormat({ work }: FormatWork): FormatResult {
         })),
       }
     }
+    if (work.kind === 'explain') return { findings: [] }
     const parsed = JSON.parse(work.source.schema)
     if (work.kind === 'present')
       return { text: work.format === 'upper' ? work.source.schema.toUpperCase() : undefined }

@@ -117,7 +117,7 @@ async function checkConditions(
 ): Promise<void> {
   const [formats, source] = [new Formats(inlineExecutor), { schema, references: [] }]
   const { data } = await formats.encode(type, source, [JSON.stringify(value)])
-  const [decoded] = await formats.decode(type, source, [data], true)
+  const [decoded] = await formats.decode(type, source, [data], { withTypes: true })
   for (const [outcome, expressions] of Object.entries(expected)) {
     for (const expression of expressions.split(/\s+/)) {
       const mismatches = new TypeMismatches()

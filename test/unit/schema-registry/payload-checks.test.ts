@@ -60,8 +60,8 @@ t.test(
             .tag(4, WireType.LengthDelimited)
             .bytes(nested(depth - 1))
             .finish()
-    t.doesNotThrow(() => validate([0], nested(100)))
-    t.throws(() => validate([0], nested(101)), /nested more than 100 levels/)
+    t.doesNotThrow(() => validate([0], Buffer.from(nested(100))))
+    t.throws(() => validate([0], Buffer.from(nested(101))), /nested more than 100 levels/)
   },
 )
 

@@ -83,3 +83,24 @@ t.test('the GUID matches that of Confluent clients', async (t) => {
   // The MD5 of `"string"`, the byte 1, `a` and `b`.
   t.equal(state.version('a', 1)!.guid, '8e0562da-2332-4679-d6fe-700f88a350ad')
 })
+
+t.test("a record that has lost a race between Redpanda's nodes is ignored", (t) => {
+  const replayed = (...records: [offset: number, seq: number, schema: string][]) => {
+    const state = new SchemaState()
+    for (const [offset, seq, schema] of records) {
+      const key = { keytype: 'SCHEMA', subject: 'a', version: 1, seq, node: 0 }
+      const value = Buffer.from(JSON.stringify({ id: 1, schema }))
+      state.replay({
+        key: Buffer.from(JSON.stringify(key)),
+        value,
+        offset,
+        timestamp: 0,
+        headers: [],
+      })
+    }
+    return state.version('a', 1)?.schema
+  }
+  t.equal(replayed([0, 0, '"int"'], [1, 0, '"long"']), '"int"')
+  t.equal(replayed([0, 0, '"int"'], [1, 5, '"long"']), '"long"', 'a copy has other offsets')
+  t.end()
+})

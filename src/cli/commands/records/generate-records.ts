@@ -32,8 +32,7 @@ import {
 import type { GenerateCall } from './options.js'
 import { previewTable } from './preview-table.js'
 import { positiveNumber } from './replay-options.js'
-import { checkSubjectOptions, subjectSerializer } from './subject-serializer.js'
-import { plainDataWarnings } from './subject-warning.js'
+import { checkSubjectOptions, namesSchema, subjectSerializer } from './subject-serializer.js'
 import { checkForTopic, createTopic, type PlannedTopic, planTopic } from './target-topic.js'
 import { readTemplate } from './template-input.js'
 import { writeInput } from './write-input.js'
@@ -79,11 +78,7 @@ export async function generateRecords(call: GenerateCall): Promise<CommandOutput
 function argumentsOf(call: GenerateCall): Arguments {
   checkSchemaOptions(call)
   checkSubjectOptions(call, 'key')
-  if (
-    call.isGiven('key-subject') &&
-    !call.isGiven('key-field') &&
-    !call.isGiven('record-template')
-  ) {
+  if (namesSchema(call, 'key') && !call.isGiven('key-field') && !call.isGiven('record-template')) {
     throw new UsageError('--key-subject requires --key-field or --record-template')
   }
   const fields = {
@@ -119,7 +114,8 @@ async function checkGenerator(
   const kafka = await call.kafka()
   const schema = await valueSchemaOf(call, store)
   const serializer = schema?.serializer
-  const keySerializer = await subjectSerializer(call, store, 'key')
+  const hasKeys = call.isGiven('key-field') || isRecordTemplate
+  const keySerializer = hasKeys ? await subjectSerializer(call, store, 'key') : undefined
   const origins = [schema?.description, template === undefined ? undefined : 'the template']
   const origin = origins.filter((each) => each !== undefined).join(' and ')
   call.printStderr(errorLine(`generating values from ${origin}; random seed: ${args.randomSeed}`))
@@ -142,11 +138,9 @@ async function checkGenerator(
   const validation = schema?.register
     ? undefined
     : { brokers: kafka.brokers, registry: async () => store }
-  const hasPlainKeys = input.hasPlainKeys && !call.has('skip-schemas')
   const warnings = [
     ...generator.warnings,
     ...(await checkForTopic(input, topic, target, call.recordTimeMs(), validation)),
-    ...(await plainDataWarnings(call, topic, hasPlainKeys ? ['key'] : [], true)),
   ]
   return { ...args, topic, generator, schema, keySerializer, sample, input, target, warnings }
 }

@@ -23,8 +23,7 @@ import {
   type RenumberingChoice,
 } from '../../../record-io/schemas/schema-id-evidence.js'
 import type { SchemaSerializer } from '../../../record-io/schemas/schema-serializer.js'
-import { withSerializedKeys } from '../../../record-io/schemas/serialized-keys.js'
-import { serializedSource } from '../../../record-io/schemas/serialized-source.js'
+import type { TopicSerializers } from '../../../record-io/schemas/topic-serializers.js'
 import { importCommand } from '../../../record-io/write/import-command.js'
 import {
   type PreviewRecord,
@@ -48,8 +47,12 @@ import { errorLine } from '../../terminal/terminal.js'
 import { type ImportCall, importOptions } from './options.js'
 import { previewTable } from './preview-table.js'
 import { replayOptionsOf } from './replay-options.js'
-import { checkSubjectOptions, subjectSerializer } from './subject-serializer.js'
-import { plainDataWarnings } from './subject-warning.js'
+import {
+  checkSubjectOptions,
+  importSerializers,
+  namesSchema,
+  PLAIN_ADVICE,
+} from './subject-serializer.js'
 import { checkForTopic, createTopic, type PlannedTopic, planTopic } from './target-topic.js'
 import { readTemplate, templateArgument } from './template-input.js'
 import { writeInput } from './write-input.js'
@@ -85,6 +88,8 @@ interface ImportContext {
   readonly replayOptions: ReplayOptions | undefined
   /** Builds the records from the rows. */
   readonly template: SourceStage | undefined
+  readonly content: FileContent
+  readonly serializers: TopicSerializers
   readonly spool: RecordSpool
   readonly kafka: KafkaOperations
   readonly store: SchemaStore
@@ -110,33 +115,41 @@ export async function importFile(call: ImportCall): Promise<CommandOutput> {
   const [topic, file] = call.args as [string, string]
   if (/\.ya?ml$/i.test(file) && !call.isGiven('format'))
     throw new UsageError(`${file}: load YAML with samsa seed`)
-  const options = fileOptions(call)
+  const given = fileOptions(call)
   const renumbering = renumberingChoice(call)
-  const replayOptions = replayOptionsOf(call, options)
-  const template = await rowTemplate(call, options)
+  const replayOptions = replayOptionsOf(call, given)
+  const compileTemplate = await rowTemplate(call, given)
   const kafka = await call.kafka()
   const progress = new Progress(systemClock)
   const store = await openSchemaStore(call)
   const spool = new RecordSpool()
-  const context: ImportContext = {
-    call,
-    topic,
-    file,
-    options,
-    renumbering,
-    replayOptions,
-    template,
-    spool,
-    kafka,
-    store,
-    progress,
-  }
+  let serializers: TopicSerializers | undefined
   try {
+    const content = await contentOf(call, file)
+    const rows = compileTemplate ? undefined : recordFile(content, file, () => topic, given)
+    serializers = await importSerializers(call, store, rows)
+    const hasSchema = serializers.value !== undefined
+    const context: ImportContext = {
+      call,
+      topic,
+      file,
+      options: { ...given, hasSchema },
+      renumbering,
+      replayOptions,
+      template: compileTemplate?.(hasSchema),
+      content,
+      serializers,
+      spool,
+      kafka,
+      store,
+      progress,
+    }
     const checked = await checkFile(context)
     if (call.has('dry-run')) return await previewImport(context, checked)
     return await runImport(context, checked)
   } catch (error) {
     progress.clear()
+    serializers?.explain(error, PLAIN_ADVICE)
     if (error instanceof Error) error.message = `${file}: ${error.message}`
     throw error
   } finally {
@@ -148,21 +161,18 @@ export async function importFile(call: ImportCall): Promise<CommandOutput> {
 /** Reads and validates the whole file, without changing the cluster. */
 async function checkFile(context: ImportContext): Promise<CheckedFile> {
   const { call, topic, file, options, renumbering, replayOptions, kafka, store, progress } = context
-  const { template, spool } = context
-  const content = await contentOf(call, file)
+  const { template, spool, content, serializers } = context
   let isRecordTable = false
   const onLayout = (description: string, { syntax, rows }: Layout): void => {
     isRecordTable = syntax === 'table' && rows === 'records'
     call.printStderr(errorLine(`reading ${file} as ${description}`))
   }
-  const serializer = await subjectSerializer(call, store, 'value')
-  const keySerializer = await subjectSerializer(call, store, 'key')
+  const { value: serializer, key: keySerializer } = serializers
   const isPaced = (replayOptions?.rate ?? replayOptions?.speed) !== undefined
   const isSorted = call.has('sort-by-time')
   const encoded = (records: RecordSource, readsAhead: boolean): RecordSource => {
     const routed = call.has('partition-by-key') ? partitionedByKey(records) : records
-    const keyed = keySerializer ? withSerializedKeys(routed, keySerializer) : routed
-    return serializer ? serializedSource(keyed, serializer, { readsAhead }) : keyed
+    return serializers.apply(routed, readsAhead)
   }
   // A replay applies the template to each row when it is due, so that every lap has new values and times.
   const whenDue: SourceStage | undefined =
@@ -187,7 +197,8 @@ async function checkFile(context: ImportContext): Promise<CheckedFile> {
     progress.update(`checked ${count} records`),
   )
   input.packed = retained?.packed
-  if (renumbering) await input.checkSchemas(async () => store, renumbering)
+  if (renumbering)
+    await input.checkSchemas(() => store.requireRegistry().then(() => store), renumbering)
   const isShifted = call.isGiven('speed') || call.isGiven('shift-field')
   const target = await planTopic(call, topic, input, ...(isShifted ? [] : [EXPIRED_ADVICE]))
   const topics = new Map([[topic, target]])
@@ -219,7 +230,7 @@ async function previewImport(context: ImportContext, checked: CheckedFile): Prom
   const { call, topic, progress, replayOptions } = context
   const { input, replay } = checked
   progress.finish(`checked ${input.count} records`)
-  const warnings = [...checked.warnings, ...(await subjectWarnings(call, topic, input))]
+  const { warnings } = checked
   printWarnings(context, warnings)
   const records = await firstRecords(context, checked)
   const count = input.count - checked.written.total
@@ -258,10 +269,6 @@ async function runImport(context: ImportContext, checked: CheckedFile): Promise<
   const { input, target, replay } = checked
   const changes: string[] = []
   const warnings = [...checked.warnings]
-  const reportWarnings = async (): Promise<void> => {
-    warnings.push(...(await subjectWarnings(call, topic, input, replay !== undefined)))
-    printWarnings(context, warnings)
-  }
   let { written } = checked
   try {
     const subjects = call.has('skip-schemas') ? [] : input.subjects
@@ -273,13 +280,13 @@ async function runImport(context: ImportContext, checked: CheckedFile): Promise<
       written = input.progress(new Map([[topic, created]]))
     }
     // A replay can take long, or never end.
-    if (replay !== undefined) await reportWarnings()
+    if (replay !== undefined) printWarnings(context, warnings)
     warnings.push(...(await write(context, { ...checked, written })))
   } catch (error) {
     if (changes.length > 0) call.notify(`the import ${changes.join(', and ')}`)
     throw error
   }
-  if (replay === undefined) await reportWarnings()
+  if (replay === undefined) printWarnings(context, warnings)
   const imported = input.written
   return { json: { imported, warnings }, lines: [`imported ${imported} to ${cell(topic)}`] }
 }
@@ -305,18 +312,6 @@ function printWarnings({ call, file }: ImportContext, warnings: readonly string[
   for (const warning of warnings) call.printStderr(errorLine(`warning: ${file}: ${warning}`))
 }
 
-async function subjectWarnings(
-  call: ImportCall,
-  topic: string,
-  input: RecordImport,
-  isBeforeWrite = false,
-): Promise<string[]> {
-  if (input.schemas.schemas.length > 0 || call.has('skip-schemas')) return []
-  const isPlain = { value: input.hasPlainValues, key: input.hasPlainKeys }
-  const parts = (['value', 'key'] as const).filter((part) => isPlain[part])
-  return plainDataWarnings(call, topic, parts, isBeforeWrite)
-}
-
 /** Returns how to renumber schema ids, or undefined if schemas are skipped. @throws UsageError */
 function renumberingChoice(call: ImportCall): RenumberingChoice | undefined {
   if (!call.has('skip-schemas')) {
@@ -335,8 +330,11 @@ function renumberingOf(call: ImportCall, part: Part): Renumbering | undefined {
   throw new UsageError(`--renumber-${part}s ${text}: expected one of ${RENUMBERINGS.join(', ')}`)
 }
 
-/** @throws UsageError, or TypeError for an invalid template */
-async function rowTemplate(call: ImportCall, rows: FileOptions): Promise<SourceStage | undefined> {
+/** Returns the function that compiles the template. @throws UsageError, or TypeError for an invalid template */
+async function rowTemplate(
+  call: ImportCall,
+  rows: FileOptions,
+): Promise<((hasSchema: boolean) => SourceStage) | undefined> {
   if (!rows.isForTemplate) return undefined
   if (call.args[1] === '-' && templateArgument(call) === '-') {
     throw new UsageError('the file and the template cannot both be stdin')
@@ -345,17 +343,19 @@ async function rowTemplate(call: ImportCall, rows: FileOptions): Promise<SourceS
   if (rows.rows === 'records') throw new UsageError('--rows records cannot be used with a template')
   const { template, isRecordTemplate } = await readTemplate(call)
   const { compileRowTemplate } = await import('../../../record-io/generate/row-template.js')
-  const { apply, setsTimestamp } = compileRowTemplate({
-    template: template!,
-    isRecordTemplate,
-    keyField: rows.keyField,
-    timestampField: rows.timestampField,
-    randomSeed: call.random.int(MAX_RANDOM_SEED),
-    hasSchema: call.isGiven('value-subject'),
-    nowMs: () => call.recordTimeMs(),
-  })
+  const compile = (hasSchema: boolean) =>
+    compileRowTemplate({
+      template: template!,
+      isRecordTemplate,
+      keyField: rows.keyField,
+      timestampField: rows.timestampField,
+      randomSeed: call.random.int(MAX_RANDOM_SEED),
+      hasSchema,
+      nowMs: () => call.recordTimeMs(),
+    })
   const timed = (['speed', 'sort-by-time'] as const).find(call.isGiven)
-  if (!setsTimestamp || timed === undefined) return apply
+  const { setsTimestamp } = compile(false)
+  if (!setsTimestamp || timed === undefined) return (hasSchema) => compile(hasSchema).apply
   throw new UsageError(
     `--${timed} reads the times before the template applies: remove its timestamp, and add --timestamp-field FIELD`,
   )
@@ -369,8 +369,8 @@ function fileOptions(call: ImportCall): FileOptions {
   const repeated = repeatedOptions(call)
   return {
     ...options,
-    decodesAvro: call.has('skip-schemas') || call.isGiven('value-subject'),
-    hasSchema: call.isGiven('value-subject'),
+    decodesAvro: call.has('skip-schemas') || namesSchema(call, 'value'),
+    hasSchema: namesSchema(call, 'value'),
     isForTemplate: templateArgument(call) !== undefined,
     advise: (changes) => `run: ${importCommand(call.args, { ...options, ...changes }, repeated)}`,
   }

@@ -128,12 +128,13 @@ export class LimitedOutput {
   /** Returns a function that passes a record to the printer without decoding it, if that is possible. */
   #spanPrinter(source: TopicPartition): SkipRecord | undefined {
     const { addSpan } = this.printer
-    const { selectsAll, passesAsStored } = this.selector.of(source.topic)
+    const { selectsAll, passesAsStored, decodedValue } = this.selector.of(source.topic)
     if (addSpan === undefined || !selectsAll) return undefined
     return (span) => {
-      if (this.#pending.length > 0 || this.#spanCount >= this.capacity || !passesAsStored(span))
-        return false
-      addSpan(source, span)
+      if (this.#pending.length > 0 || this.#spanCount >= this.capacity) return false
+      const value = decodedValue(span)
+      if (value === undefined && !passesAsStored(span)) return false
+      addSpan(source, span, value)
       this.#spanCount++
       this.#lastSpanOffset = span.offset
       return true

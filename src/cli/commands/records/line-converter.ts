@@ -2,7 +2,9 @@
 
 import { isUtf8 } from 'node:buffer'
 import type { RecordHeader } from '../../../protocol/records/record.js'
+import type { Part } from '../../../record-io/schemas/schema-id-evidence.js'
 import { InvalidValueError } from '../../../record-io/schemas/schema-serializer.js'
+import { defaultSchemaText } from '../../../record-io/schemas/topic-schemas.js'
 import { PackedRecords } from '../../../record-io/write/packed-records.js'
 import { shellOption } from '../../../util/shell-quote.js'
 import type { SchemaStore } from '../../context/schema-store.js'
@@ -10,21 +12,23 @@ import { parseKeyValue, UsageError } from '../../parsing/usage.js'
 import { LineSplitter, type SharedParts } from './line-splitter.js'
 import type { ConvertLines } from './line-windows.js'
 import type { ProduceCall } from './options.js'
-import { subjectSerializer } from './subject-serializer.js'
+import { namesSchema, PLAIN_ADVICE, subjectSerializer } from './subject-serializer.js'
 
 /** Null remains null. @throws InvalidValueError */
 type Serialize = (inputs: readonly (Buffer | null)[]) => Promise<readonly (Buffer | null)[]>
 
+const unchanged: Serialize = async (inputs) => inputs
+
 /** Returns a function that throws InvalidValueError with the number of an invalid line. @throws UsageError */
-export async function lineConverter(
-  call: ProduceCall,
-  store: SchemaStore | undefined,
-): Promise<ConvertLines> {
+export async function lineConverter(call: ProduceCall, store: SchemaStore): Promise<ConvertLines> {
   const splitter = new LineSplitter(call)
-  const serializeKeys = await serializerOf(call, store, 'key')
-  const shared = sharedParts(headersOf(call), await keyOf(call, serializeKeys))
+  const headers = headersOf(call)
+  const hasKeys = splitter.hasKeys || call.isGiven('key')
+  const serializeKeys = hasKeys ? await serializerOf(call, store, 'key') : unchanged
+  const shared = sharedParts(headers, await keyOf(call, serializeKeys))
   const serializeValues = await serializerOf(call, store, 'value')
-  if (store === undefined) return (block, records) => splitter.split(block, shared, records)
+  if (serializeValues === unchanged && (serializeKeys === unchanged || !splitter.hasKeys))
+    return (block, records) => splitter.split(block, shared, records)
   return async (block, records) => {
     const texts = new PackedRecords()
     splitter.split(block, shared, texts)
@@ -86,26 +90,43 @@ async function keyOf(call: ProduceCall, serialize: Serialize): Promise<Buffer | 
   return bytes!
 }
 
-async function serializerOf(
-  call: ProduceCall,
-  store: SchemaStore | undefined,
-  part: 'key' | 'value',
-): Promise<Serialize> {
-  const serializer = store && (await subjectSerializer(call, store, part))
-  if (serializer === undefined) return async (inputs) => inputs
+async function serializerOf(call: ProduceCall, store: SchemaStore, part: Part): Promise<Serialize> {
+  const isDefault = !namesSchema(call, part)
+  // A tombstone has no value, and raw lines are bytes.
+  const isOneTombstone = part === 'value' && call.has('tombstone') && call.isGiven('key')
+  if (isDefault && (call.has('raw') || isOneTombstone)) return unchanged
+  const serializer = await subjectSerializer(call, store, part)
+  if (serializer === undefined) return unchanged
+  const advice = isDefault
+    ? `. ${defaultSchemaText([serializer.schema.subject])}. ${PLAIN_ADVICE}`
+    : ''
+  const serialize = (texts: readonly string[]): Promise<Buffer[]> =>
+    serializer.serialize(texts, (_, warning) => call.notify(`warning: ${warning}`))
   return async (inputs) => {
     const invalid = inputs.findIndex((each) => each !== null && !isUtf8(each))
     if (invalid >= 0) throw new InvalidValueError(invalid, 'the text is not valid UTF-8')
     const indexes = inputs.flatMap((each, index) => (each === null ? [] : index))
     if (indexes.length === 0) return inputs
     const texts = indexes.map((index) => String(inputs[index]))
-    const serialized = await serializer
-      .serialize(texts, (_, warning) => call.notify(`warning: ${warning}`))
-      .catch((error) => {
-        if (!(error instanceof InvalidValueError)) throw error
-        throw new InvalidValueError(indexes[error.index]!, error.message)
-      })
+    const attempt = part === 'key' ? serializeKeyTexts(texts, serialize) : serialize(texts)
+    const serialized = await attempt.catch((error) => {
+      if (!(error instanceof InvalidValueError)) throw error
+      throw new InvalidValueError(indexes[error.index]!, error.message + advice)
+    })
     const byIndex = new Map(indexes.map((index, i) => [index, serialized[i]!]))
     return inputs.map((_, index) => byIndex.get(index) ?? null)
+  }
+}
+
+/** Reads keys as JSON, or else as strings without their quotes. */
+async function serializeKeyTexts(
+  texts: readonly string[],
+  serialize: (texts: readonly string[]) => Promise<Buffer[]>,
+): Promise<Buffer[]> {
+  try {
+    return await serialize(texts)
+  } catch (error) {
+    const strings = texts.map((text) => (/^\s*["{[]/.test(text) ? text : JSON.stringify(text)))
+    return serialize(strings).catch(() => Promise.reject(error))
   }
 }

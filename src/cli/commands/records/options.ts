@@ -2,11 +2,11 @@
 
 import type { CommandContext } from '../../context/command.js'
 import { type OptionName, type Options, optionNames } from '../../parsing/options.js'
-import { recordOptions, registryOption } from '../common/record-options.js'
+import { protoPathOption, recordOptions, registryOption } from '../common/record-options.js'
 
 const schemaFileOption = (part: string) => ({
   value: 'FILE',
-  help: `Decode ${part}s with this .avsc or .proto file`,
+  help: `Read ${part}s as a consumer with this .avsc, .proto or .json file does`,
 })
 
 const messageOption = (part: string) => ({
@@ -19,11 +19,7 @@ export const localSchemaOptions = {
   'value-message': messageOption('values'),
   'key-schema': schemaFileOption('key'),
   'key-message': messageOption('keys'),
-  'proto-path': {
-    value: 'DIR',
-    help: 'Search this directory for Protobuf imports',
-    multiple: true,
-  },
+  'proto-path': protoPathOption,
 } satisfies Options
 
 const fromOption = {
@@ -78,14 +74,17 @@ const latestOption = {
 const valueSubjectOptions = {
   'value-subject': {
     value: 'SUBJECT',
-    help: "Serialize the value from JSON with this subject's schema",
+    help: "Serialize the value from JSON with this subject's schema (default: TOPIC-value, if it exists)",
   },
   'value-version': { value: 'N', help: "Version of the value's schema (default: latest)" },
   'value-message': messageOption('value'),
 } satisfies Options
 
 const keySubjectOptions = {
-  'key-subject': { value: 'SUBJECT', help: "Serialize the key with this subject's schema" },
+  'key-subject': {
+    value: 'SUBJECT',
+    help: "Serialize the key with this subject's schema (default: TOPIC-key, if it exists)",
+  },
   'key-version': { value: 'N', help: "Version of the key's schema (default: latest)" },
   'key-message': messageOption('key'),
 } satisfies Options
@@ -182,7 +181,7 @@ export const exportOptions = {
   ...localSchemaOptions,
   'schema-registry': {
     value: 'URL',
-    help: 'Look up schemas in this registry (default: the _schemas topic)',
+    help: 'Look up schemas in this registry (default: that of --command-config, or else the _schemas topic)',
   },
   'skip-schemas': { help: 'Do not include schemas' },
   'on-corrupt': corruptOption('fail'),
@@ -211,10 +210,7 @@ export const produceOptions = {
   resume: resumeOption,
   ...valueSubjectOptions,
   ...keySubjectOptions,
-  'key-subject': {
-    value: 'SUBJECT',
-    help: "Serialize the key from JSON with this subject's schema",
-  },
+  'skip-schemas': { help: 'Write plain text, even if the topic has a schema' },
   'schema-registry': registryOption,
 } satisfies Options
 
@@ -313,10 +309,12 @@ export const importOptions = {
   num: numOption('unlimited'),
   ...valueSubjectOptions,
   ...keySubjectOptions,
-  'skip-schemas': { help: 'Do not register the schemas in the file, and keep all schema ids' },
+  'skip-schemas': {
+    help: 'Use no registry: write plain text, and keep the schema ids in the file',
+  },
   'schema-registry': {
     value: 'URL',
-    help: 'Register schemas with this registry (default: the _schemas topic)',
+    help: 'Register schemas with this registry (default: that of --command-config, or else the _schemas topic)',
   },
   'renumber-keys': renumberOption('key'),
   'renumber-values': renumberOption('value'),
@@ -330,6 +328,7 @@ export const generateOptions = {
     value: 'FILE',
     help: 'Register this .avsc, .proto or .json schema under the subject, and use it',
   },
+  'proto-path': protoPathOption,
   ...valueSubjectOptions,
   'value-subject': { value: 'SUBJECT', help: 'Use this subject (default: TOPIC-value)' },
   'schema-registry': registryOption,
@@ -362,4 +361,6 @@ export type ImportCall = CommandContext<typeof importOptions>
 export type GenerateCall = CommandContext<typeof generateOptions>
 /** The call of any command that writes records. */
 export type WriteCall = CommandContext<Partial<typeof importOptions>>
-export type SubjectCall = CommandContext<typeof keySubjectOptions & typeof valueSubjectOptions>
+export type SubjectCall = CommandContext<
+  typeof keySubjectOptions & typeof valueSubjectOptions & Pick<typeof importOptions, 'skip-schemas'>
+>

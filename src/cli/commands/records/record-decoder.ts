@@ -1,5 +1,4 @@
-import { dirname, extname, join } from 'node:path'
-import { namedPathType } from '../../../env/disk/host-files.js'
+import { inlineExecutor } from '../../../env/threads/executor.js'
 import type { RecordModel } from '../../../operations/models.js'
 import { contentBytes } from '../../../protocol/records/record.js'
 import {
@@ -7,21 +6,19 @@ import {
   partsOf,
   type RecordData,
 } from '../../../record-io/display/record-filter.js'
-import {
-  type LocalSchema,
-  localAvro,
-  localProtobuf,
-} from '../../../record-io/schemas/local-schema.js'
-import type { DecodedText } from '../../../schema-registry/decoding/data-job.js'
+import { decodeWithFile } from '../../../record-io/schemas/local-schema.js'
+import type { SpanDecoder } from '../../../record-io/schemas/span-decoder.js'
+import type { DecodedText, ReaderSchema } from '../../../schema-registry/decoding/data-job.js'
 import { type DecodedData, decodedData } from '../../../schema-registry/decoding/decoder.js'
 import {
   encodedData,
   hasSizeOfLong,
   isPlainValue,
 } from '../../../schema-registry/decoding/framing.js'
-import { MissingImportError } from '../../../schema-registry/protobuf/missing-import-error.js'
+import { Formats } from '../../../schema-registry/formats.js'
+import type { SchemaType } from '../../../schema-registry/model.js'
 import { RegistryError } from '../../../schema-registry/registry-error.js'
-import { openSchemaStore, readSchemaFile, type SchemaStore } from '../../context/schema-store.js'
+import { openSchemaStore, type SchemaStore } from '../../context/schema-store.js'
 import { UsageError } from '../../parsing/usage.js'
 import type { ReadCall } from './options.js'
 
@@ -39,6 +36,7 @@ export interface DecodedRecord {
   readonly messages: Readonly<Record<`${Part}Message`, string | undefined>>
 }
 
+const NO_DATA: RecordData = { key: null, value: null, headers: [] }
 const DECODED_OVERHEAD_BYTES = 800
 
 /** Estimates the memory for a record with content of this size, which is held as bytes and as text. */
@@ -53,17 +51,20 @@ export class SchemaSources {
 
   private constructor(
     private readonly call: ReadCall,
-    readonly local: Readonly<Record<Part, LocalSchema | undefined>>,
+    /** Decodes on this thread, because a command has no other work, and a worker would copy all data twice. */
+    readonly formats: Formats,
+    readonly local: Readonly<Record<Part, ReaderSchema | undefined>>,
   ) {}
 
   /** @throws Error if a schema file is invalid */
   static async open(call: ReadCall): Promise<SchemaSources> {
-    const hasProto = PARTS.some((part) => isProto(call.value(`${part}-schema`)))
-    if (call.isGiven('proto-path') && !hasProto) {
+    const formats = new Formats(inlineExecutor)
+    const key = await readerSchema(call, formats, 'key')
+    const value = await readerSchema(call, formats, 'value')
+    if (call.isGiven('proto-path') && key?.type !== 'PROTOBUF' && value?.type !== 'PROTOBUF') {
       throw new UsageError('--proto-path requires a .proto file in --value-schema or --key-schema')
     }
-    const local = { key: await localSchema(call, 'key'), value: await localSchema(call, 'value') }
-    return new SchemaSources(call, local)
+    return new SchemaSources(call, formats, { key, value })
   }
 
   store(): Promise<SchemaStore> {
@@ -81,12 +82,15 @@ export interface DecoderOptions {
   /** Whether to leave keys and values undecoded. */
   readonly isRaw: boolean
   readonly notify: (message: string) => void
+  /** Receives the schemas with which values have been decoded. */
+  readonly spans: SpanDecoder | undefined
 }
 
 /** Decodes the keys and values of one topic, with local schema files or the schemas that they reference. */
 export class RecordDecoder {
   readonly #failedParts = new Set<Part>()
   #hasReportedLong = false
+  #hasReportedWriter = false
   #firstPlain: RecordModel | undefined
   #hasSerialized = false
 
@@ -105,8 +109,8 @@ export class RecordDecoder {
     const records = models.map(recordData)
     const texts = async (part: Part): Promise<readonly (DecodedText | undefined)[]> => {
       if (this.options.isRaw) return []
-      const results = await (this.sources.local[part]?.decode(records, part) ??
-        this.#lookUp(records, part))
+      const registered = await this.#lookUp(records, part)
+      const results = await this.#withFile(registered, records, part)
       return results.map((result, i) => result && this.#jsonOf(result, part, models[i]!))
     }
     const [keys, values] = [await texts('key'), await texts('value')]
@@ -138,23 +142,56 @@ export class RecordDecoder {
   ): Promise<readonly (DecodedText | undefined)[]> {
     const encoded = records.map((record) => encodedData(record, part))
     if (encoded.every((each) => each === undefined)) return []
-    const { schemas, formats } = await this.sources.store()
+    const { schemas, isRemote } = await this.sources.store()
+    const { formats, local } = this.sources
     try {
+      const reader = local[part]
       const withTypes = this.call.isGiven(part === 'key' ? 'key-filter' : 'filter')
-      const results = await decodedData(
-        schemas,
-        formats,
-        `${this.options.topic}-${part}`,
-        encoded,
-        withTypes,
-      )
+      const subject = `${this.options.topic}-${part}`
+      const results = await decodedData(schemas, formats, subject, encoded, { withTypes, reader })
       if (encoded.every((each) => !each || hasSizeOfLong(each))) this.#reportLongs(results, part)
+      if (part === 'value' && reader === undefined) await this.#addSpanSchemas(results, subject)
       return results
     } catch (error) {
-      // Without --schema-registry, decoding is best effort.
-      if (this.call.isGiven('schema-registry') || !(error instanceof RegistryError)) throw error
+      // Without a specified registry, decoding is best effort.
+      if (isRemote || !(error instanceof RegistryError)) throw error
       return encoded.map((each) => each && { problem: error.message })
     }
+  }
+
+  async #addSpanSchemas(results: readonly (DecodedData | undefined)[], subject: string) {
+    const { spans } = this.options
+    const { schemas } = await this.sources.store()
+    for (const result of results) {
+      if (result === undefined || 'problem' in result || !spans?.needs(result.schema.id)) continue
+      // The schema of a GUID has no id in the HTTP API.
+      if (result.schema.id === undefined) continue
+      const schema = await schemas.schemaById(result.schema.id, { subject })
+      await spans.add(result.schema.id, schema.schemaType, await schemas.source(schema))
+    }
+  }
+
+  /** Decodes with the schema file alone where the registry does not have the writer's schema. */
+  async #withFile(
+    registered: readonly (DecodedText | undefined)[],
+    records: readonly RecordData[],
+    part: Part,
+  ): Promise<readonly (DecodedText | undefined)[]> {
+    const file = this.sources.local[part]
+    if (file === undefined) return registered
+    const isSettled = (i: number): boolean => {
+      const result = registered[i]
+      return result !== undefined && ('json' in result || result.isForReader === true)
+    }
+    const others = records.map((record, i) => (isSettled(i) ? NO_DATA : record))
+    const { results, hasSkippedId } = await decodeWithFile(file, others, part)
+    if (hasSkippedId && !this.#hasReportedWriter) {
+      this.#hasReportedWriter = true
+      this.options.notify(
+        `the registry has no matching schema for the id of some ${part}s, so they are read as if ${this.call.value(`${part}-schema`)} had written them. If the registry is elsewhere, add --schema-registry URL`,
+      )
+    }
+    return results.map((result, i) => (isSettled(i) ? registered[i] : result))
   }
 
   /** Reports once that values with and without a schema are mixed. */
@@ -182,7 +219,11 @@ export class RecordDecoder {
 
   /** Reports only the first failure, because the other records usually fail in the same way. */
   #jsonOf(result: DecodedText, part: Part, { partition, offset }: RecordModel): DecodedText {
-    if ('json' in result) return { ...result, json: result.json.replace(STRING_OR_SPACE, '$1') }
+    if ('json' in result) {
+      // Only the text of a JSON Schema record can have spaces.
+      const isCompact = result.types !== undefined || !/\s/.test(result.json)
+      return isCompact ? result : { ...result, json: result.json.replace(STRING_OR_SPACE, '$1') }
+    }
     if (this.#failedParts.has(part)) return result
     this.#failedParts.add(part)
     this.options.notify(
@@ -195,30 +236,28 @@ export class RecordDecoder {
 const messageOf = (text: DecodedText | undefined): string | undefined =>
   text && 'json' in text ? text.message : undefined
 
-const isProto = (file: string | undefined): boolean =>
-  extname(file ?? '').toLowerCase() === '.proto'
-
-async function localSchema(call: ReadCall, part: Part): Promise<LocalSchema | undefined> {
-  const [file, message] = [call.value(`${part}-schema`), call.value(`${part}-message`)]
-  if (message !== undefined && !isProto(file)) {
+async function readerSchema(
+  call: ReadCall,
+  formats: Formats,
+  part: Part,
+): Promise<ReaderSchema | undefined> {
+  const [name, message] = [call.value(`${part}-schema`), call.value(`${part}-message`)]
+  const typeOf = (type: SchemaType = 'AVRO'): SchemaType => {
+    if (message === undefined || type === 'PROTOBUF') return type
     throw new UsageError(`--${part}-message requires a .proto file in --${part}-schema`)
   }
-  if (file === undefined) return undefined
-  const schema = readSchemaFile(file)
-  const readImport = (name: string): string | undefined => {
-    const paths = [...call.values('proto-path'), dirname(file), '.'].map((each) => join(each, name))
-    const found = paths.find((path) => namedPathType(path) === 'file')
-    return found && readSchemaFile(found)
+  if (name === undefined) {
+    typeOf()
+    return undefined
   }
-  try {
-    return await (isProto(file) ? localProtobuf(schema, readImport, message) : localAvro(schema))
-  } catch (error) {
-    const reason =
-      error instanceof MissingImportError
-        ? `cannot find the import "${error.path}"; specify its directory with --proto-path`
-        : (error as Error).message
-    throw new Error(`${file}: ${reason}`, { cause: error })
+  const { loadSchemaFile } = await import('../common/schema-file.js')
+  const protoPaths = call.values('proto-path')
+  const { schemaType: type, source } = await loadSchemaFile(formats, name, { typeOf, protoPaths })
+  if (type === 'PROTOBUF') {
+    const { problem } = await formats.encode(type, source, [], message)
+    if (problem !== undefined) throw new Error(`${name}: ${problem}`)
   }
+  return { type, source, message }
 }
 
 const recordData = (record: RecordModel): RecordData => ({

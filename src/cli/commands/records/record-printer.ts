@@ -27,8 +27,10 @@ export interface RecordPrinter {
   readonly mergesPartitions?: boolean
   /** Resolves when the output can take more records. */
   add(records: readonly ShownRecord[]): Promise<void>
-  /** Takes a record that needs no decoding. The next {@link add} writes it before its own records. */
-  readonly addSpan?: ((source: TopicPartition, span: RecordSpan) => void) | undefined
+  /** Takes a record in its batch, with its value if that is decoded. The next {@link add} writes it before its own records. */
+  readonly addSpan?:
+    | ((source: TopicPartition, span: RecordSpan, decodedValue?: string) => void)
+    | undefined
   finish(isTruncated: boolean): Promise<CommandOutput>
 }
 
@@ -88,9 +90,9 @@ function jsonPrinter(call: ReadCall, before: () => Buffer, after: Buffer): Recor
   const spans = new SpanJson(output)
   return {
     showsDetails: isSeveralTopics(call.args),
-    addSpan: (source, span) => {
+    addSpan: (source, span, decodedValue) => {
       output.append(before())
-      spans.append(source, span)
+      spans.append(source, span, decodedValue)
       output.append(after)
     },
     add: (records) => {
@@ -131,9 +133,18 @@ function formatPrinter(call: ReadCall, format: string): RecordPrinter {
     compileFormat(format, isStdoutTerminal() ? escaped : undefined),
   )
   const output = new GrowingBuffer()
+  const text = new GrowingBuffer()
   const view = new FormattedRecord()
   return {
-    addSpan: (source, span) => render(view.ofSpan(source, span), output),
+    addSpan: (source, span, decodedValue) => {
+      view.ofSpan(source, span)
+      if (decodedValue !== undefined) {
+        text.length = 0
+        text.appendText(decodedValue)
+        view.value.set(text.bytes, 0, text.length)
+      }
+      render(view, output)
+    },
     add: (records) => {
       for (const { model, data, decoded } of records) {
         const key = decoded.key === undefined ? data.key : Buffer.from(decoded.key)

@@ -15,7 +15,9 @@ import {
   type UntestedRecords,
   untestedWarnings,
 } from '../../../record-io/display/untested-records.js'
-import { plainSpanTest } from '../../../schema-registry/decoding/framing.js'
+import { SpanDecoder } from '../../../record-io/schemas/span-decoder.js'
+import { mayStartWithSchemaId, plainSpanTest } from '../../../schema-registry/decoding/framing.js'
+import { printJson } from '../../../util/json.js'
 import { withUsageErrors } from '../../parsing/usage.js'
 import { type CommandFilters, commandFilters } from './command-filters.js'
 import type { ReadCall } from './options.js'
@@ -50,6 +52,8 @@ export interface TopicSelector {
   createSkipper(): SkipRecord | undefined
   /** Tests whether `select` would return a record without decoding or reporting anything. */
   passesAsStored(span: RecordSpan): boolean
+  /** Returns the decoded value, if `select` would return the record with only that, and report nothing. */
+  decodedValue(span: RecordSpan): string | undefined
 }
 
 /** The filters of a command, and the problems that they have met in any topic. */
@@ -99,21 +103,33 @@ export class RecordSelector {
   #selectorOf(topic: string): TopicSelector {
     const { call, mode } = this
     const notify = (message: string): void => call.notify(this.#aboutTopic(topic, message))
-    const decoder = new RecordDecoder(call, this.sources, { topic, isRaw: mode.isRaw, notify })
-    const { filter, byteConditions } = this.filters
+    const { filter, byteConditions, rejection } = this.filters
     const selectsAll = this.filters.conditions.length === 0
+    const usesSpans = (selectsAll || rejection) && this.sources.local.key === undefined
+    const spans = usesSpans ? new SpanDecoder(rejection?.field) : undefined
+    const options = { topic, isRaw: mode.isRaw, notify, spans }
+    const decoder = new RecordDecoder(call, this.sources, options)
+    const isRejected = (span: RecordSpan): boolean => {
+      const field = rejection?.isSettled() ? spans?.decode(span) : undefined
+      return field !== undefined && rejection!.rejects(field)
+    }
     const isPlain = plainSpanTest()
     return {
       select: (models) => this.#select(decoder, models),
       selectsAll,
       passesAsStored: (span) =>
         selectsAll && (mode.isRaw || (decoder.ignoresPlain && isPlain(span))),
+      decodedValue: (span) => {
+        if (!selectsAll || mayStartWithSchemaId(span.bytes, span.keyStart)) return undefined
+        const value = spans?.decode(span)
+        return value === undefined ? undefined : printJson(value)
+      },
       decode: (models) => decoder.decode(models),
       mayMatch: (record) => !decoder.ignores(record) || filter(record),
       createSkipper: () => {
-        if (byteConditions.length === 0) return undefined
+        if (byteConditions.length === 0) return rejection && isRejected
         const skips = byteFilter(byteConditions)
-        return (span) => decoder.ignoresPlain && skips(span)
+        return (span) => (decoder.ignoresPlain && skips(span)) || isRejected(span)
       },
     }
   }

@@ -1,4 +1,4 @@
-// Writes the JSON of a record that has not been decoded. The result is that of its `RecordModel`.
+// Writes the JSON of a record in its batch. The result is that of its `RecordModel`.
 
 import { isUtf8 } from '../../../env/values.js'
 import { storedModel } from '../../../operations/models.js'
@@ -24,7 +24,7 @@ export class SpanJson {
 
   constructor(private readonly output: GrowingBuffer) {}
 
-  append(source: TopicPartition, span: RecordSpan): void {
+  append(source: TopicPartition, span: RecordSpan, decodedValue?: string): void {
     const { output } = this
     const { bytes, batch, at } = span
     if (span !== this.#span) {
@@ -45,6 +45,9 @@ export class SpanJson {
     output.append(this.#shared[2]!)
     if (!isTextKey) this.#addBase64('key', bytes, span.keyStart, span.keyLength)
     if (!isTextValue) this.#addBase64('value', bytes, span.valueStart, span.valueLength)
+    if (decodedValue === undefined) return
+    output.length -= OBJECT_END.length
+    output.appendText(`,"decodedValue":${escapeJson(decodedValue)}}`)
   }
 
   #appendHeaders(span: RecordSpan): void {

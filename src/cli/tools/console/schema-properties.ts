@@ -1,6 +1,6 @@
 /** The properties that Confluent's console producers and consumers share. */
-import { RemoteSchemas } from '../../../schema-registry/remote-schemas.js'
-import { registryUrl } from '../../context/schema-store.js'
+import type { RemoteSchemas } from '../../../schema-registry/remote-schemas.js'
+import { LOGIN_PROPERTIES, remoteRegistry, URL_PROPERTY } from '../../context/registry-address.js'
 import { ToolError } from '../options.js'
 
 /** Unsupported properties that affect data or security, each with the values that samsa's behaviour matches. */
@@ -30,15 +30,12 @@ export function take(properties: Properties, ...names: string[]): string | undef
 export const isTrue = (text: string | undefined): boolean => text?.trim().toLowerCase() === 'true'
 
 export function registryOf(properties: Properties, role: 'producer' | 'consumer'): RemoteSchemas {
-  const urls = take(properties, 'schema.registry.url') ?? 'http://localhost:8081'
-  const url = new URL(registryUrl(urls.split(',')[0]!, 'schema.registry.url'))
-  rejectUnsupported(properties, url.protocol === 'https:', role === 'consumer')
-  const login = take(properties, 'basic.auth.user.info', 'schema.registry.basic.auth.user.info')
-  if (login !== undefined) {
-    const [username, ...password] = login.split(':').map(encodeURIComponent)
-    Object.assign(url, { username, password: password.join(':') })
-  }
-  return new RemoteSchemas(url.href)
+  if (!properties.get(URL_PROPERTY)) properties.set(URL_PROPERTY, 'http://localhost:8081')
+  const registry = remoteRegistry(properties, undefined)!
+  const usesTls = /^\s*https:/i.test(take(properties, URL_PROPERTY)!)
+  rejectUnsupported(properties, usesTls, role === 'consumer')
+  take(properties, ...LOGIN_PROPERTIES)
+  return registry
 }
 
 /** @throws ToolError that omits the value, which may be secret */

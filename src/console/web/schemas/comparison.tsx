@@ -15,24 +15,26 @@ interface VerdictProps {
 /** Shows backward and forward compatibility between two versions. */
 export const CompatibilityResult = ({ of: { backward, forward }, older, newer }: VerdictProps) => (
   <ul class="findings" aria-label="Compatibility">
-    <Direction reader={newer} writer={older} obstacles={backward} />
-    <Direction reader={older} writer={newer} obstacles={forward} />
+    <Direction reader={newer} writer={older} reading={backward} />
+    <Direction reader={older} writer={newer} reading={forward} />
   </ul>
 )
 
 interface DirectionProps {
   readonly reader: number
   readonly writer: number
-  readonly obstacles: readonly string[]
+  readonly reading: SchemaComparison['backward']
 }
 
-const Direction = ({ reader, writer, obstacles }: DirectionProps) => (
-  <li class={obstacles.length > 0 ? 'bad' : 'good'}>
-    Consumers with version {reader} {obstacles.length > 0 ? 'cannot' : 'can'} read data written with
-    version {writer}
-    {obstacles.length > 0 && ':'}
-    {obstacles.map((why) => (
-      <p key={why}>{why}</p>
+const Direction = ({ reader, writer, reading: { canRead, findings } }: DirectionProps) => (
+  <li class={canRead ? 'good' : 'bad'}>
+    Consumers with version {reader} {canRead ? 'can' : 'cannot'} read data written with version{' '}
+    {writer}
+    {findings.length > 0 && (canRead ? ', but:' : ':')}
+    {findings.map(({ cause, remedy }) => (
+      <p key={cause}>
+        {cause} {remedy}
+      </p>
     ))}
   </li>
 )

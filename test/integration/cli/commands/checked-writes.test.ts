@@ -249,12 +249,17 @@ t.test('the advice for values without a schema id works', async (t) => {
   await using broker = await startBroker({ schemaRegistry: true, controlPort: 0, config, seed })
   const file = fileOf(t, '{"n":1}')
   t.match(
-    await run(broker, 'import', 'orders', file),
+    await run(broker, 'import', 'orders', file, '--skip-schemas'),
     /run: samsa import orders \S+ --value-subject orders-value$/,
   )
   await run(broker, 'import', 'orders', file, '--value-subject', 'orders-value')
   const upload = (valueSubject?: string) =>
-    post(broker, 'orders/import-file', { name: 'a.jsonl', base64: btoa('{"n":1}'), valueSubject })
+    post(broker, 'orders/import-file', {
+      name: 'a.jsonl',
+      base64: btoa('{"n":1}'),
+      valueSubject,
+      skipSchemas: true,
+    })
   t.match(
     await upload(),
     /set value subject.*samsa import orders a.jsonl --value-subject orders-value/,
@@ -263,7 +268,7 @@ t.test('the advice for values without a schema id works', async (t) => {
   await upload('orders-value')
   const records = [{ value: { n: 1 } }]
   await t.rejects(
-    broker.seed({ topics: { orders: { records } } }),
+    broker.seed({ topics: { orders: { records, valueSchema: null } } }),
     /set valueSchema to orders-value/,
   )
   await broker.seed({ topics: { orders: { records, valueSchema: 'orders-value' } } })

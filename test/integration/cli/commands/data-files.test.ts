@@ -6,7 +6,6 @@ import { ControlClient } from '../../../../src/cli/context/control-client.js'
 import { runCommand } from '../../../../src/cli/run.js'
 import { startBroker } from '../../../../src/index.js'
 import { JsonSplitter } from '../../../../src/record-io/json/json-splitter.js'
-import { containing } from '../../../support/assert-match.js'
 import { temporaryDirectory } from '../../../support/teardown.js'
 
 const broker = await startBroker({ controlPort: 0, config: { 'log.retention.ms': '-1' } })
@@ -162,13 +161,14 @@ t.test('a seed from the control API reads no files', async (t) => {
   })
 })
 
-t.test('a plain value among serialized ones causes a warning, and is marked', async (t) => {
+t.test('a plain value among serialized ones needs --skip-schemas, and is marked', async (t) => {
   await broker.seed(file('mixed.avro', container('null')))
   t.notMatch(await samsa('records', 'mixed'), /no schema/)
-  const warning = containing('add --value-subject mixed-value')
-  t.match(await samsa('produce', 'mixed', 'a'), warning)
-  t.match(await samsa('produce', 'mixed', 'b', '--control', broker.controlUrl!), warning)
-  t.match(await samsa('import', 'mixed', file('x.csv', 'a\n1'), '--json'), warning)
+  const refusal = /uses the schema of mixed-value.*add --skip-schemas/
+  await t.rejects(samsa('produce', 'mixed', 'a'), refusal)
+  await t.rejects(samsa('produce', 'mixed', 'b', '--control', broker.controlUrl!), refusal)
+  await t.rejects(samsa('import', 'mixed', file('x.csv', 'a\n1'), '--json'), refusal)
+  await samsa('produce', 'mixed', 'a', '--skip-schemas')
   t.match(await samsa('records', 'mixed'), /offset 2 has no schema.* a +no schema/s)
 })
 

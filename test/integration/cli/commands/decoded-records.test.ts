@@ -27,7 +27,7 @@ t.test('records are decoded with their schemas from any registry', async (t) => 
     .produce(
       { value: Buffer.concat([Buffer.from([0, 0, 0, 0, 1]), order]) },
       { value: order, headers: { __value_schema_id: guidHeader } },
-      'plain',
+      { value: Buffer.from('plain') },
     )
   const printRecords = async (...more: string[]) => {
     const args = ['orders', '--bootstrap', broker.bootstrapServers, ...more]

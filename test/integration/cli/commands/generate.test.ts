@@ -151,9 +151,9 @@ for (const command of ['generate TOPIC --template=FILE:click.json', 'import TOPI
       const id = (await samsa(`schemas show ${subject}`)).id.toString(16).padStart(10, '0')
       t.equal(Buffer.from(record!.keyBytes!).toString('hex'), id + hex, subject)
     }
-    const plain = await run('keyed', '--key-field=id')
-    t.match(plain.warnings.join(), /keys will be written without a schema.*--key-subject keyed-key/)
-    t.strictSame((await run('keyed', '--key-field=id --key-subject=keyed-key')).warnings, [])
+    await run('keyed', '--key-field=id')
+    const keys = (await broker.topic('keyed').records()).map(({ decodedKey }) => decodedKey)
+    t.strictSame(keys.at(-1), { vendor: 1 }, 'the subject of the topic is the default')
     const text = name === 'import' ? 'name' : 'user'
     await t.rejects(run('keyed', `--key-field=${text} --key-subject=long`), /key does not match/)
   })
@@ -187,8 +187,8 @@ t.test('invalid input writes nothing', async (t) => {
     'invalid --template={"a":"{{person.nmae}}"}': /person\.nmae/,
     'invalid --template={"id":"x"} --value-subject=orders-value': /id/,
     'invalid --schema=FILE:importing.proto': /imports money\.proto, but none of these files exists/,
-    'invalid --schema=FILE:remote.json': /samsa schemas register invalid-value/,
-    'invalid --schema=FILE:remote.json --skip-schemas': /one of its references$/,
+    'invalid --schema=FILE:remote.json': /by its relative path$/,
+    'invalid --schema=FILE:remote.json --skip-schemas': /one of its references/,
     'invalid --schema=FILE:order.avsc --value-version=1': /cannot be used with --schema/,
     'invalid --schema=FILE:order.avsc --keys=3': /--keys requires --key-field/,
     'invalid click.json': /too many arguments.*--template FILE/,

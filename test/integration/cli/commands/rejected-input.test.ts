@@ -36,18 +36,18 @@ t.test('commands reject incomplete and contradictory options, and change nothing
 t.test('a rejected schema gets advice about --reference only if it lacks one', async (t) => {
   await using broker = await startBroker()
   for (const [file, text, advice] of [
-    ['a.proto', 'import "b.proto"; message A {}', 'Register'],
-    ['a.json', '{"$ref":"urn:example:b"}', 'Register'],
-    ['a.avsc', '{"type":"array","items":"B"}', 'If another file defines it, register'],
-    ['a.proto', 'import "google/protobuf/any.proto"; message A { optional B b = 1; }', undefined],
-    ['a.proto', 'message', undefined],
+    ['a.proto', 'import "b.proto"; message A {}', true],
+    ['a.json', '{"$ref":"urn:example:b"}', true],
+    ['a.avsc', '{"type":"array","items":"B"}', true],
+    ['a.proto', 'import "google/protobuf/any.proto"; message A { optional B b = 1; }', false],
+    ['a.proto', 'message', false],
   ] as const) {
     const path = join(directoryWith(t, { [file]: text }), file)
     const { message } = await runCommand('schemas', ['register', 's', path], {
       SAMSA_BOOTSTRAP: broker.bootstrapServers,
     }).catch((error) => error)
-    t.match(message, /^Invalid schema/)
-    t.equal(/\. ([^.]+) that file, and add --reference/.exec(message)?.[1], advice, text)
+    t.match(message, /Invalid schema|imports b.proto/)
+    t.equal(/register it and add --reference/.test(message), advice, text)
   }
 })
 

@@ -229,7 +229,7 @@ t.test('the schema tools register, serialize and decode', async (t) => {
       code: 1,
       stderr: /^\S+ line 2: /,
     })
-    await broker.topic(format!).produce('plain')
+    await broker.topic(format!).produce({ value: Buffer.from('plain') })
     const consumer = `${format}-console-consumer ${common} --from-beginning --max-messages 2 --property print.key=true`
     t.match(await run(consumer), { code: 1, stdout: line, stderr: /offset 1: Unknown magic byte/ })
   }

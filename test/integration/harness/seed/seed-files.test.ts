@@ -108,7 +108,9 @@ t.test('a restart registers edited schemas, and reports incompatible ones', asyn
   const edited = await restart({ 'avro/money.avsc': record('Money', CENTS, unit) })
   assertMatch(t, edited.warnings, [/shop.Money: .* version 2/, /order: .* version 2/])
   const rejected = await restart({ 'avro/order.avsc': record('Order', CENTS) })
-  assertMatch(t, rejected.warnings, [/not registered.*"compatibility: NONE".*MISSING_DEFAULT/])
+  assertMatch(t, rejected.warnings, [
+    /not registered.*"compatibility: NONE".*has no default in the new schema/,
+  ])
   t.notMatch(rejected.warnings[0], /oldSchema:/)
   const lenient = ORDER.replace('{', '{ compatibility: NONE,')
   const { broker } = await restart({ 'seed.yaml': `schemas: { ${lenient} }` })

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { changedLines, withVersions } from '../../../../src/console/schemas/comparison.js'
+import { changedLines } from '../../../../src/console/schemas/comparison.js'
 
 t.test('diffs added, removed and unchanged lines', async (t) => {
   t.strictSame(await changedLines('a\nb\nc', 'a\nx\nc\n'), [
@@ -17,17 +17,4 @@ t.test('diffs added, removed and unchanged lines', async (t) => {
       ['added', 31],
     ],
   )
-})
-
-t.test('replaces reader and writer placeholders with version numbers', (t) => {
-  const versions = { reader: 3, writer: 1 }
-  t.equal(
-    withVersions('The {reader} schema is unlike the {writer} schema', versions),
-    'Version 3 is unlike version 1',
-  )
-  t.equal(
-    withVersions("The field 'a' in the {reader} schema", versions),
-    "The field 'a' in version 3",
-  )
-  t.end()
 })

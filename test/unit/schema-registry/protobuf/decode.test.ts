@@ -88,9 +88,9 @@ t.test('an Any is unpacked if the schema defines its type', async (t) => {
 })
 
 t.test('malformed bytes and too many values are errors', async (t) => {
-  t.throws(() => decode([0], '08'), RangeError)
+  t.throws(() => decode([0], '08'), /premature EOF/)
   t.throws(() => decode([0], '0a021801'), /A.long has wire type 2/)
-  t.throws(() => decode([0], '2205'), RangeError)
+  t.throws(() => decode([0], '2205'), /premature EOF/)
   t.throws(() => decode([0], '3a00'.repeat(100_001)), /more than 100000 values/)
   t.throws(() => decodeWith(source, [0], Buffer.alloc(9 * 2 ** 20)), /more than 8388608 bytes/)
 })

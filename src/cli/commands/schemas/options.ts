@@ -1,0 +1,98 @@
+import { parseReference } from '../../../schema-registry/administration.js'
+import type { Formats } from '../../../schema-registry/formats.js'
+import {
+  COMPATIBILITY_LEVELS,
+  type CompatibilityLevel,
+  SCHEMA_TYPES,
+  type SchemaType,
+} from '../../../schema-registry/model.js'
+import type { CommandContext, CommandForm, CommandOutput } from '../../context/command.js'
+import type { SchemaStore } from '../../context/schema-store.js'
+import type { Options } from '../../parsing/parser.js'
+import { UsageError, withUsageErrors } from '../../parsing/usage.js'
+import { protoPathOption, registryOption } from '../common/record-options.js'
+import type { Overrides, SchemaFile } from '../common/schema-file.js'
+
+export const registry = { 'schema-registry': registryOption } satisfies Options
+
+export const schemaOptions = {
+  type: {
+    value: 'TYPE',
+    choices: ['avro', 'protobuf', 'json'],
+    help: 'Schema type: avro, protobuf or json (default: by extension .avsc, .proto or .json)',
+  },
+  reference: {
+    value: 'NAME=SUBJECT:VERSION',
+    help: 'Resolve an import, type or $ref with a registered schema (default: with its file)',
+    multiple: true,
+  },
+  'proto-path': protoPathOption,
+  normalize: { help: 'Normalize the schema first' },
+  ...registry,
+} satisfies Options
+
+export const checkOptions = {
+  level: {
+    value: 'LEVEL',
+    help: "Check this compatibility level (default: the subject's, or BACKWARD for two files)",
+  },
+  'if-exists': { help: 'Succeed without a comparison if the subject does not exist' },
+  ...schemaOptions,
+} satisfies Options
+
+type FileCall = CommandContext<typeof schemaOptions>
+
+export function withStore<O extends typeof registry>(
+  run: (call: CommandContext<O>, store: SchemaStore) => Promise<CommandOutput>,
+): CommandForm<O>['run'] {
+  return async (call) => {
+    const { openSchemaStore } = await import('../../context/schema-store.js')
+    const store = await openSchemaStore(call)
+    try {
+      await store.requireRegistry()
+      return await run(call, store)
+    } finally {
+      await store.formats.close()
+    }
+  }
+}
+
+/** Loads the argument `FILE` for the argument `SUBJECT`. */
+export function loadForSubject(call: FileCall, store: SchemaStore): Promise<SchemaFile> {
+  const references = withUsageErrors('--reference', () =>
+    call.values('reference').map(parseReference),
+  )
+  const overrides = { references, subject: call.args[0]!, schemas: store.schemas }
+  return loadFile(call, store.formats, call.args[1]!, { overrides })
+}
+
+/** @param options.byDefault the type if the file does not show one */
+export async function loadFile(
+  call: FileCall,
+  formats: Formats,
+  file: string,
+  { overrides, byDefault }: { overrides?: Overrides; byDefault?: SchemaType } = {},
+): Promise<SchemaFile> {
+  const { loadSchemaFile } = await import('../common/schema-file.js')
+  const typeOf = (shown: SchemaType | undefined): SchemaType => {
+    const name = call.value('type')?.toUpperCase() ?? shown ?? byDefault
+    const type = SCHEMA_TYPES.find((each) => each === name)
+    if (type !== undefined) return type
+    throw new UsageError(`specify the type of ${file} with --type avro, protobuf or json`)
+  }
+  return loadSchemaFile(formats, file, { typeOf, protoPaths: call.values('proto-path'), overrides })
+}
+
+export function parseVersion(text: string | undefined): number | 'latest' | undefined {
+  if (text === undefined || text === 'latest') return text
+  if (/^[1-9]\d{0,8}$/.test(text)) return Number(text)
+  throw new UsageError(`invalid VERSION '${text}': expected a positive integer or latest`)
+}
+
+export function parseLevel(text: string): CompatibilityLevel {
+  const level = COMPATIBILITY_LEVELS.find((each) => each === text.toUpperCase().replace('-', '_'))
+  if (level !== undefined) return level
+  throw new UsageError(
+    `invalid level '${text}': expected one of ${COMPATIBILITY_LEVELS.join(', ')}`,
+  )
+}

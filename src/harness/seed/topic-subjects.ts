@@ -1,0 +1,30 @@
+import { hasOwnEncoding, topicSubject } from '../../record-io/schemas/topic-schemas.js'
+import type { SchemaRegistry } from '../../schema-registry/registry.js'
+import type { LoadedSeed } from './loaded-seed.js'
+import type { TopicSeed } from './seed.js'
+
+/**
+ * Gives a topic with records its own subjects as `keySchema` and `valueSchema`, unless the seed sets those.
+ *
+ * @param registry is absent if it has no schemas yet
+ */
+export async function withTopicSubjects(
+  seed: LoadedSeed,
+  name: string,
+  topic: TopicSeed | null,
+  registry: (() => Promise<SchemaRegistry>) | undefined,
+): Promise<TopicSeed | null> {
+  if (topic === null) return null
+  const file = seed.files?.get(name)
+  const hasRecords = (file ?? topic.generate ?? topic.records?.[0]) !== undefined
+  const subjectOf = async (part: 'key' | 'value'): Promise<string | undefined> => {
+    const given = topic[`${part}Schema`]
+    if (given !== undefined || !hasRecords) return given ?? undefined
+    const subject = `${name}-${part}`
+    const isSeeded = Boolean(seed.schemas?.[subject]?.versions?.length)
+    if (!isSeeded && !(registry && (await topicSubject(await registry(), name, part))))
+      return undefined
+    return file && (await hasOwnEncoding(file, part)) ? undefined : subject
+  }
+  return { ...topic, keySchema: await subjectOf('key'), valueSchema: await subjectOf('value') }
+}
