@@ -57,7 +57,7 @@ export class KcatTasks {
   private constructor(
     private readonly build: Build,
     private readonly port: number,
-    private readonly events: Events,
+    readonly events: Events,
   ) {}
 
   /** Fills the topics that the tasks read. */
@@ -65,8 +65,8 @@ export class KcatTasks {
     const tasks = new KcatTasks(build, port, events)
     await createTopic(port, 'keyed', PARTITIONS)
     await createTopic(port, 'compressed', PARTITIONS, 1, undefined, { 'compression.type': 'zstd' })
-    await tasks.#run("samsa produce keyed -K '|' < keyed.txt")
-    await tasks.#run(`samsa produce compressed -K '|' ${HEADERS} < keyed.txt`)
+    await tasks.run("samsa produce keyed -K '|' < keyed.txt")
+    await tasks.run(`samsa produce compressed -K '|' ${HEADERS} < keyed.txt`)
     return tasks
   }
 
@@ -76,7 +76,7 @@ export class KcatTasks {
     for (const [name, { [tool]: command }] of Object.entries(TASKS)) {
       await createTopic(port, 'out', PARTITIONS)
       const verifyStored = await trackEndOffsets(firstPartitions(port, 'out', PARTITIONS))
-      figures[`${name} (kcat), s`] = await time(() => this.#run(command))
+      figures[`${name} (kcat), s`] = await time(() => this.run(command))
       if (command.endsWith('> out'))
         requireLines(readFileSync(events.path('out'), 'latin1'), events.count)
       else await verifyStored(events.count)
@@ -85,7 +85,8 @@ export class KcatTasks {
     return figures
   }
 
-  #run(command: string): Promise<string> {
+  /** Runs a shell command that can use `samsa`, and kcat as `produce` and `consume`. */
+  run(command: string): Promise<string> {
     const { build, port, events } = this
     const program = build.dist === undefined ? [build.command] : [process.execPath, build.command]
     const address = `-b 127.0.0.1:${port}`

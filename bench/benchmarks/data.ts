@@ -10,6 +10,7 @@ import { firstPartitions, trackEndOffsets } from '../support/load/verify.js'
 import type { Figures } from '../support/report.js'
 import { outputOf, requireLines, run, time } from '../support/shell.js'
 import { KCAT_READ_OPTIONS, KcatTasks } from './data-kcat.js'
+import { measureSchemaTasks, prepareSchemaTopics } from './data-schemas.js'
 
 const EVENTS = 1_000_000
 const TOPIC = 'events'
@@ -64,6 +65,7 @@ export const dataCommands: Benchmark = async (options) => {
       const setup = { ...files, build, port: broker.port, consolePort, tasks }
       await runSamsa(setup, 'schemas', 'register', 'event', files.path('event.avsc'))
       await runSamsa(setup, 'import', TOPIC, files.path('events.jsonl'))
+      await prepareSchemaTopics(tasks)
       setups.push(setup)
     }
     for (let round = 0; round < rounds; round++) {
@@ -96,7 +98,11 @@ async function measureSamsa(setup: Setup): Promise<Figures> {
     search: await timeMatch(() => searchInConsole(consolePort)),
   }
   requireLines(readFileSync(path('export.jsonl'), 'utf8'), count)
-  return { ...(await setup.tasks.measure('samsa')), ...figuresOf(seconds) }
+  return {
+    ...(await setup.tasks.measure('samsa')),
+    ...figuresOf(seconds),
+    ...(await measureSchemaTasks(setup.tasks, 'samsa')),
+  }
 }
 
 function writeFiles({ count, path }: Files): void {
@@ -134,7 +140,11 @@ async function measurePeers(setup: Setup): Promise<Figures> {
     filter,
     search: filter,
   })
-  return { ...(await setup.tasks.measure('kcat')), ...figures }
+  return {
+    ...(await setup.tasks.measure('kcat')),
+    ...figures,
+    ...(await measureSchemaTasks(setup.tasks, 'peer')),
+  }
 }
 
 /** Requests pages from the newest record to the oldest, as the console does. Returns a line per match. */
