@@ -3,8 +3,10 @@ import t from 'tap'
 import { inlineExecutor, JobTimeoutError } from '../../../src/env/threads/executor.js'
 import { Formats } from '../../../src/schema-registry/formats.js'
 import type { SchemaType } from '../../../src/schema-registry/model.js'
+import { protobuf } from '../../../src/schema-registry/protobuf/index.js'
 import { payloadJob } from '../../../src/schema-registry/validation/jobs.js'
 import { TopicQueues } from '../../../src/schema-registry/validation/topic-queues.js'
+import { printJson } from '../../../src/util/json.js'
 
 const source = (schema: string) => ({ schema, references: [] })
 const formats = new Formats(inlineExecutor)
@@ -75,4 +77,14 @@ t.test('a slow check delays only its own topic', async (t) => {
   await t.rejects(slow)
   await next
   t.strictSame(finished, ['b', 'c', 'b', 'a'])
+})
+
+t.test('Protobuf keeps the last field of a oneof, and merges the parts of a message', (t) => {
+  const schema =
+    'syntax = "proto3"; message M { oneof o { int32 a = 1; int32 b = 2; } M m = 3; int32 c = 4; }'
+  const decode = (hex: string) =>
+    printJson(protobuf.decode({ schema, references: [] }, [0], Buffer.from(hex, 'hex')))
+  t.equal(decode('08011002'), '{"b":2,"c":0}')
+  t.equal(decode('1a0208011a022005'), '{"m":{"a":1,"c":5},"c":0}')
+  t.end()
 })

@@ -214,3 +214,13 @@ testChanges<object>(
     ],
   ],
 )
+
+t.test("a symbol that the reader lacks becomes the enum's default", async (t) => {
+  const [writer, reader] = [enumOf(['A', 'B']), enumOf(['A', 'C'], { default: 'C' })].map((each) =>
+    sourceOf(JSON.stringify(each)),
+  )
+  const texts = await formats.decode('AVRO', writer!, [Buffer.of(2)], {
+    reader: { type: 'AVRO', source: reader! },
+  })
+  t.strictSame(texts, [{ json: '"C"' }])
+})

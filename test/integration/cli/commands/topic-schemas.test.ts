@@ -94,9 +94,9 @@ t.test(
 
 t.test('a schema with a rule for writing is refused', async (t) => {
   await using broker = await startBroker({ schemaRegistry: true })
-  const register = async (subject: string, rule: object) => {
+  const register = async (subject: string, rule: object, phase = 'domainRules') => {
     const ruleSet = {
-      domainRules: [{ name: 'r', kind: 'TRANSFORM', type: 'ENCRYPT', mode: 'WRITEREAD', ...rule }],
+      [phase]: [{ name: 'r', kind: 'TRANSFORM', type: 'ENCRYPT', mode: 'WRITEREAD', ...rule }],
     }
     await fetch(`${broker.schemaRegistry!.url}/subjects/${subject}/versions`, {
       method: 'POST',
@@ -117,6 +117,8 @@ t.test('a schema with a rule for writing is refused', async (t) => {
   await t.rejects(broker.topic('payments').produce({ value }), refusal)
   await t.rejects(broker.seed({ topics: { payments: { records: [{ value }] } } }), refusal)
   t.notOk(broker.topic('payments').exists())
+  await register('payloads-value', { type: 'ENCRYPT_PAYLOAD' }, 'encodingRules')
+  await t.rejects(samsa(broker, 'produce', 'payloads', '{"amount":1}'), /ENCRYPT_PAYLOAD rule/)
   const harmless = [{ disabled: true }, { mode: 'READ' }, { kind: 'CONDITION', onFailure: 'NONE' }]
   for (const [i, rule] of harmless.entries()) {
     await register(`t${i}-value`, rule)
@@ -182,7 +184,7 @@ t.test('long topics give the same results as records that are decoded one by one
     pad: 'string',
   })
   const proto =
-    'syntax = "proto3"; message Row { int64 n = 1; optional string tag = 2; At at = 3; string pad = 4; } message At { string city = 1; }'
+    'syntax = "proto3"; message Row { int64 n = 1; optional string tag = 2; At at = 3; repeated int32 sizes = 4; string pad = 5; } message At { string city = 1; }'
   const values = Array.from({ length: 6000 }, (_, i) => ({
     n: i % 1000 === 7 ? '9007199254740993' : i,
     tag: i % 3 === 0 ? null : `é${i % 5}`,
@@ -190,11 +192,15 @@ t.test('long topics give the same results as records that are decoded one by one
     pad: 'x'.repeat(600),
   }))
   const records = values.map((value, i) => ({
+    key: i === 5800 ? Buffer.from('000000000302', 'hex') : null,
+    // The header takes precedence over the prefix, which is then no valid data.
+    headers: i === 5950 ? { __value_schema_id: Buffer.from('0000000003', 'hex') } : undefined,
     value: i === 5900 ? Buffer.from('000000000102', 'hex') : value,
   }))
   const subjects = {
     'a-value': { versions: [{ schema: row }] },
     'p-value': { versions: [{ schema: proto, schemaType: 'PROTOBUF' as const }] },
+    number: { versions: [{ schema: '"int"' }] },
   }
   await using broker = await startBroker({
     seed: { schemas: subjects, topics: { a: { records }, p: { records } } },
