@@ -181,6 +181,7 @@ t.test('long topics give the same results as records that are decoded one by one
     n: 'long',
     tag: ['null', 'string'],
     at: record('At', { city: 'string' }),
+    sizes: { type: 'array', items: 'int' },
     pad: 'string',
   })
   const proto =
@@ -189,6 +190,7 @@ t.test('long topics give the same results as records that are decoded one by one
     n: i % 1000 === 7 ? '9007199254740993' : i,
     tag: i % 3 === 0 ? null : `é${i % 5}`,
     at: { city: `c${i % 11}` },
+    sizes: [i % 13, i % 17],
     pad: 'x'.repeat(600),
   }))
   const records = values.map((value, i) => ({
@@ -217,6 +219,7 @@ t.test('long topics give the same results as records that are decoded one by one
       'tag=null',
       'at.city=c3',
       'n!=5',
+      'sizes[*]=12',
       'tag',
     ]) {
       const args = ['records', topic, '--json', ...(filter ? ['--filter', filter] : [])] as [
@@ -230,5 +233,6 @@ t.test('long topics give the same results as records that are decoded one by one
       t.ok(fast.out === general.out, `${topic} ${filter}`)
       t.match(fast.notices.join(), /offset 5900/)
     }
+    t.notMatch((await shownValues(broker, topic)).join(), /"n":5950/)
   }
 })
