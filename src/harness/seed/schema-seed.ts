@@ -1,4 +1,4 @@
-import { objectAt } from '../../record-io/values/record-seed.js'
+import { objectAt, requireInteger } from '../../record-io/values/record-seed.js'
 import {
   COMPATIBILITY_LEVELS,
   type CompatibilityLevel,
@@ -16,6 +16,10 @@ export interface SchemaSeed {
   readonly schemaType?: SchemaType
   /** Referenced schemas, whose subjects must come earlier in the seed (default: the imports of the file). */
   readonly references?: readonly SchemaReference[]
+  /** The schema id. A version with an id is not checked for compatibility (default: the next free id). */
+  readonly id?: number
+  /** The version number, which requires `id` (default: the next number). */
+  readonly version?: number
 }
 
 /** A schema registry subject. */
@@ -56,8 +60,11 @@ export function checkSubject(at: string, value: unknown): void {
 }
 
 function checkSchema(at: string, value: unknown): void {
-  const fields = ['schema', 'schemaType', 'references']
-  const { schema, schemaType, references = [] } = objectAt(at, value, fields)
+  const fields = ['schema', 'schemaType', 'references', 'id', 'version']
+  const { schema, schemaType, references = [], id, version } = objectAt(at, value, fields)
+  if (id !== undefined) requireInteger(`${at}.id`, id, 0)
+  if (version !== undefined) requireInteger(`${at}.version`, version, 1)
+  if (version !== undefined && id === undefined) throw invalidKey(`${at}.version`, 'requires id')
   if (typeof schema !== 'string' && (typeof schema !== 'object' || schema === null)) {
     throw invalidKey(`${at}.schema`, 'must be a string or a JSON object')
   }

@@ -39,6 +39,8 @@ const SchemaSeedModel = object(
   {
     schemaType: oneOf(['AVRO', 'JSON', 'PROTOBUF'], 'Default: that of the file, or else AVRO.'),
     references: list(object({ name: text(), subject: text(), version: integer() })),
+    id: integer('The schema id. Default: the next free id.', 0),
+    version: integer('The version number, which requires id. Default: the next number.', 1),
   },
 )
 

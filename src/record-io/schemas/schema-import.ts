@@ -7,6 +7,7 @@ import type { RemoteSchemas } from '../../schema-registry/remote-schemas.js'
 import { referredSubject } from '../../schema-registry/state/subject-name.js'
 import type { RecordSource, SourceRecord } from '../read/record-source.js'
 import { type ExportedSchema, unlessAbsent, versionKey } from './exported-schemas.js'
+import { registerWithId } from './schema-copy.js'
 import {
   type PrefixGroup,
   prefixGroups,
@@ -220,11 +221,5 @@ async function registerOne(
   const isTaken = holder !== undefined && holder.guid !== guid
   const hasVersion = await unlessAbsent(registry.version(subject, version, { deleted: true }))
   if (isTaken || hasVersion) return registry.register(subject, content)
-  const mode = await unlessAbsent(registry.mode(subject))
-  await registry.setMode(subject, 'IMPORT', { force: true })
-  try {
-    return await registry.register(subject, { ...content, id, version })
-  } finally {
-    await (mode === undefined ? registry.deleteMode(subject) : registry.setMode(subject, mode))
-  }
+  return registerWithId(registry, subject, { ...content, id, version })
 }

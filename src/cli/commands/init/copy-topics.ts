@@ -1,7 +1,6 @@
 import { byName, type ConfigEntry, ConfigSource, describeConfigs } from '../../../admin/configs.js'
 import type { ClusterClient } from '../../../client/cluster-client.js'
 import { hasInternalName } from '../../../client/topic-selection.js'
-import type { TopicSeed } from '../../../harness/seed/seed.js'
 import type { ConfigTable } from '../../../metadata/config/config-def.js'
 import { parseKey } from '../../../metadata/config/parse.js'
 import { ConfigResourceType } from '../../../metadata/config/resource.js'
@@ -10,14 +9,26 @@ import { topicConfigs } from '../../../metadata/config/topic-configs.js'
 import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
 import { listed } from '../../../util/format.js'
 import { mapInBatches } from '../../../util/map-in-batches.js'
+import { UsageError } from '../../parsing/usage.js'
 
 const KNOWN_CONFIGS: ConfigTable = { ...topicConfigs, ...schemaValidationConfigs }
 const REPLICATION_CONFIG = /^min\.insync\.replicas$|\.replication\.throttled\.replicas$/
 const HOURS_CONFIG = /^(retention|segment|segment\.jitter)\.ms$/
 const TIERED_STORAGE_CONFIG = /^(remote|local)\./
 
+interface CopiedTopic {
+  readonly partitions: number
+  readonly configs?: Readonly<Record<string, string>>
+}
+
+interface CopyOptions {
+  readonly hasRegistry: boolean
+  /** Whether a value from a broker setting stays a broker setting. Otherwise, it becomes a topic config. */
+  readonly inheritsConfigs: boolean
+}
+
 export interface CopiedTopics {
-  readonly topics: ReadonlyMap<string, TopicSeed>
+  readonly topics: ReadonlyMap<string, CopiedTopic>
   /** The broker settings that the topics inherit, where the source does not use the default. */
   readonly config: Readonly<Record<string, string>>
   /** Sentences about the omitted topics and configs. */
@@ -27,8 +38,8 @@ export interface CopiedTopics {
 /** Reads the partition counts and explicit configs of a cluster's topics, as a seed for one broker. */
 export async function copyTopics(
   cluster: ClusterClient,
-  pattern: RegExp,
-  hasRegistry: boolean,
+  isSelected: (name: string) => boolean,
+  { hasRegistry, inheritsConfigs }: CopyOptions,
 ): Promise<CopiedTopics> {
   /** The affected topics, by a description of the omission. */
   const omissions = new Map<string, string[]>()
@@ -37,7 +48,7 @@ export async function copyTopics(
   }
   const selected: { name: string; partitions: number }[] = []
   for (const { name, isInternal, partitions } of await cluster.topics()) {
-    if (name === null || !pattern.test(name)) continue
+    if (name === null || !isSelected(name)) continue
     if (isInternal || hasInternalName(name)) omit('internal topics', name)
     else if (partitions.length === 0) omit('topics without partitions', name)
     else selected.push({ name, partitions: partitions.length })
@@ -55,7 +66,7 @@ export async function copyTopics(
         configs[entry.name] = entry.value!
       else {
         const setting = KNOWN_CONFIGS[entry.name]!.inherits
-        if (setting === undefined) configs[entry.name] = entry.value!
+        if (setting === undefined || !inheritsConfigs) configs[entry.name] = entry.value!
         else config[setting] = entry.value!
       }
     }
@@ -110,5 +121,14 @@ export function reasonToOmit(
     return undefined
   } catch {
     return `samsa does not accept the value ${value}`
+  }
+}
+
+/** Parses `--topics`. A list with commas is accepted too. @throws UsageError */
+export function topicPattern(text: string): RegExp {
+  try {
+    return new RegExp(`^(?:${/[{[]/.test(text) ? text : text.replaceAll(',', '|')})$`)
+  } catch {
+    throw new UsageError(`--topics ${text}: expected a regular expression, such as 'shop.*'`)
   }
 }

@@ -1,12 +1,11 @@
 import yaml from 'yaml'
 import { applyInOrder } from '../../../admin/changes.js'
 import { namedPathType, writeNewFile } from '../../../env/disk/host-files.js'
-import { silentLogger } from '../../../env/logger.js'
-import { systemClocks } from '../../../env/time/clock.js'
 import { loadProject } from '../../../harness/project/project-file.js'
 import { PROJECT_SCHEMA } from '../../../harness/project/project-schema.js'
 import { memoryStorage } from '../../../harness/seed/seed-storage.js'
-import { SchemaRegistry } from '../../../schema-registry/registry.js'
+import type { SubjectSource } from '../../../record-io/schemas/subject-history.js'
+import { RemoteLevels } from '../../../schema-registry/remote-levels.js'
 import { RemoteSchemas } from '../../../schema-registry/remote-schemas.js'
 import { counted } from '../../../util/format.js'
 import type { CommandOutput } from '../../context/command.js'
@@ -16,8 +15,8 @@ import { findProjectFile, PROJECT_FILE } from '../../discovery/project-discovery
 import { UsageError } from '../../parsing/usage.js'
 import { startTrial } from '../../start/trial-start.js'
 import { escapeControls } from '../../terminal/terminal.js'
-import { type CopiedSchemas, copySchemas, type SubjectSelection } from './copy-schemas.js'
-import { type CopiedTopics, copyTopics } from './copy-topics.js'
+import { type CopiedSchemas, copySchemas } from './copy-schemas.js'
+import { type CopiedTopics, copyTopics, topicPattern } from './copy-topics.js'
 import type { InitCall } from './options.js'
 
 const INSTALLED_SCHEMA = 'node_modules/samsa/docs/samsa.schema.json'
@@ -111,7 +110,7 @@ function requireAbsent(path: string): void {
 
 async function copyCluster(call: InitCall): Promise<Draft> {
   const url = call.value('schema-registry')
-  const registry = url === undefined ? undefined : new RemoteSchemas(registryUrl(url))
+  const registry = url === undefined ? undefined : remoteSource(registryUrl(url))
   const { topics, ...source } = await readTopics(call)
   const { [RETENTION]: retention = '-1', ...config } = source.config
   const notes = [...source.notes]
@@ -121,7 +120,7 @@ async function copyCluster(call: InitCall): Promise<Draft> {
   if (registry === undefined) {
     return { body: yaml.stringify({ config, seed: { topics } }), files: new Map(), summary, notes }
   }
-  const copied = await readSchemas(registry, {
+  const copied = await copySchemas(registry, {
     topics: [...topics.keys()],
     isFiltered: call.isGiven('topics'),
   })
@@ -139,23 +138,10 @@ async function copyCluster(call: InitCall): Promise<Draft> {
   }
 }
 
-async function readSchemas(
-  source: RemoteSchemas,
-  selection: SubjectSelection,
-): Promise<CopiedSchemas> {
-  const broker = await startTrial({})
-  const trial = new SchemaRegistry({
-    brokers: () => broker.parts.usable,
-    clocks: systemClocks,
-    logger: silentLogger,
-  })
-  try {
-    return await copySchemas(source, trial, selection)
-  } finally {
-    await trial.close()
-    await broker.close()
-  }
-}
+const remoteSource = (url: string): SubjectSource => ({
+  schemas: new RemoteSchemas(url),
+  levels: new RemoteLevels(url),
+})
 
 /** Starts a new seed at each subject with a numeric name, because a seed loads those before all others. */
 function schemaSections({
@@ -180,24 +166,15 @@ async function readTopics({ isGiven, value, environment }: InitCall): Promise<Co
     environment,
   )
   try {
-    const copied = await copyTopics(
-      (await source.kafka()).brokers,
-      pattern,
-      isGiven('schema-registry'),
-    )
+    const copied = await copyTopics((await source.kafka()).brokers, (name) => pattern.test(name), {
+      hasRegistry: isGiven('schema-registry'),
+      inheritsConfigs: true,
+    })
     if (copied.topics.size > 0 || !isGiven('topics')) return copied
     throw new Error(
       `--topics ${value('topics')} matches no topic. It is a regular expression for the whole name, such as 'shop.*'`,
     )
   } finally {
     await source.close()
-  }
-}
-
-function topicPattern(text: string): RegExp {
-  try {
-    return new RegExp(`^(?:${text})$`)
-  } catch {
-    throw new UsageError(`--topics ${text}: expected a regular expression, such as 'shop.*'`)
   }
 }

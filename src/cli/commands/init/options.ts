@@ -8,7 +8,7 @@ export const initOptions = {
   },
   'schema-registry': {
     value: 'URL',
-    help: 'With --from, also copy the latest schemas of this registry',
+    help: 'With --from, also copy the schemas of this registry, with their ids and versions',
   },
   topics: {
     value: 'REGEX',
