@@ -97,7 +97,7 @@ export class SchemaFiles {
     const schema = this.#text(path)
     if (schema === undefined) throw new TypeError(`${path}: no such file`)
     const schemaType = given.schemaType ?? schemaTypeOfFile(path, schema)!
-    if (given.references !== undefined) return { schema, schemaType, references: given.references }
+    if (given.references !== undefined) return { ...given, schema, schemaType }
     const references: SchemaReference[] = []
     for (const name of await importsOf(schemaType, schema)) {
       if (schemaType === 'JSON' && ABSOLUTE_URI.test(name)) continue
@@ -109,7 +109,7 @@ export class SchemaFiles {
       if (schemaType === 'AVRO' && references.some((each) => each.subject === subject)) continue
       references.push({ name, subject, version: LATEST_VERSION })
     }
-    return { schema, schemaType, references }
+    return { ...given, schema, schemaType, references }
   }
 
   /** Resolves an imported file, and returns its subject. */

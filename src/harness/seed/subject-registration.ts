@@ -1,3 +1,4 @@
+import { registerWithId } from '../../record-io/schemas/schema-copy.js'
 import type { SchemaRegistry } from '../../schema-registry/registry.js'
 import { RegistryError } from '../../schema-registry/registry-error.js'
 import { problemAt } from '../../util/key-path.js'
@@ -17,7 +18,9 @@ export async function registerSubjects(
     }
     for (const [i, version] of versions.entries()) {
       try {
-        await registry.register(subject, schemaContent(version))
+        const content = schemaContent(version)
+        if (version.id === undefined) await registry.register(subject, content)
+        else await registerWithId(registry, subject, { ...version, ...content, id: version.id })
       } catch (error) {
         if (!(error instanceof RegistryError)) throw error
         const { message, keyPath } = problemAt(`schemas.${subject}.versions[${i}]`, error.message)
