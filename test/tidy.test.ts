@@ -74,6 +74,7 @@ const SUBFOLDERS: Record<string, readonly string[]> = {
     'control',
     'local',
     'init',
+    'clone',
     'doctor',
     'traffic',
     'labs',

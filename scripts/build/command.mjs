@@ -12,6 +12,7 @@ const OMITTED_FROM_CLIENT = [
   'src/cli/terminal/log.js',
   'src/cli/commands/labs/playground-site.js',
   'src/cli/commands/init/init.js',
+  'src/cli/commands/clone/clone.js',
   'src/cli/commands/local/up/',
   'src/cli/storage/',
   'src/cli/commands/traffic/open-tap.js',

@@ -16,6 +16,10 @@ export function namedPathType(path: string): 'file' | 'other' | undefined {
   return fs.statSync(path).isFile() ? 'file' : 'other'
 }
 
+/** Tests whether a path that a setting names is a directory, following links. */
+export const isNamedDirectory = (path: string): boolean =>
+  fs.existsSync(path) && fs.statSync(path).isDirectory()
+
 /** Tests for a path such as `/dev/stdin`, which names a different file in each process. */
 export const isDescriptorPath = (path: string): boolean =>
   /^\/(dev\/(std(in|out|err)$|fd\/)|proc\/)/.test(resolve(path))
@@ -40,8 +44,8 @@ export interface FileWriter {
  *
  * @throws NodeJS.ErrnoException
  */
-export async function createNamedFile(path: string): Promise<FileWriter> {
-  const file = await fs.promises.open(path, 'w')
+export async function createNamedFile(path: string, mode?: number): Promise<FileWriter> {
+  const file = await fs.promises.open(path, 'w', mode)
   return { write: (data) => file.writeFile(data), close: () => file.close() }
 }
 
@@ -95,6 +99,12 @@ export function createPrivateDirectory(path: string): void {
     if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error
   }
   if (!isPrivateDirectory(path)) throw new Error(`${path} is not a private directory of this user`)
+}
+
+/** Creates a directory that only this user can access, and its parents. @throws NodeJS.ErrnoException if it exists */
+export function createNewPrivateDirectory(path: string): void {
+  fs.mkdirSync(dirname(path), { recursive: true })
+  fs.mkdirSync(path, { mode: OWNER_BITS })
 }
 
 /** @throws NodeJS.ErrnoException */

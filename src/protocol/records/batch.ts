@@ -182,6 +182,11 @@ export function setBaseOffset(buffer: Buffer, at: number, offset: number): void 
   writeInt64(buffer, at, offset)
 }
 
+/** Sets the producer id, in place. The caller must update the checksum. */
+export function setProducerId(buffer: Buffer, at: number, id: number): void {
+  writeInt64(buffer, at + PRODUCER_ID, id)
+}
+
 /** Sets the epoch, in place; the checksum doesn't cover it. */
 export function setPartitionLeaderEpoch(buffer: Buffer, at: number, epoch: number): void {
   writeInt32(buffer, at + PARTITION_LEADER_EPOCH, epoch)

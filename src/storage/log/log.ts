@@ -336,11 +336,11 @@ export interface Log {
  * Runs a read at `offset` as one step of a scan. Returns undefined, instead of failing, if the log
  * start offset has passed `offset` before or during the read.
  */
-export function readIfRetained(
+export function readIfRetained<Slice extends LogSlice>(
   log: Pick<Log, 'logStartOffset'>,
   offset: number,
-  read: () => LogSlice | Promise<LogSlice>,
-): LogSlice | undefined | Promise<LogSlice | undefined> {
+  read: () => Slice | Promise<Slice>,
+): Slice | undefined | Promise<Slice | undefined> {
   if (offset < log.logStartOffset) return undefined
   const slice = read()
   if (!isPromise(slice)) return slice

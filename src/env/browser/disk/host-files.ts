@@ -5,3 +5,5 @@ const missing = unavailable('The file system')
 
 export const namedPathType: typeof Node.namedPathType = missing
 export const readNamedFile: typeof Node.readNamedFile = missing
+export const isNamedDirectory: typeof Node.isNamedDirectory = missing
+export const fileChunks: typeof Node.fileChunks = missing

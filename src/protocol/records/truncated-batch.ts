@@ -1,0 +1,52 @@
+import {
+  attributes,
+  baseOffset,
+  baseSequence,
+  baseTimestamp,
+  CompressionType,
+  compressionType,
+  HEADER_SIZE,
+  NO_TIMESTAMP,
+  partitionLeaderEpoch,
+  producerEpoch,
+  producerId,
+  writeHeader,
+} from './batch.js'
+import { compress } from './compression.js'
+import { type RecordSpan, recordsOf } from './record.js'
+
+/**
+ * Returns a copy of a batch without its records from `endOffset` on. The other records keep their bytes.
+ *
+ * @throws KafkaError if the batch is corrupt
+ */
+export function truncatedBatch(buffer: Buffer, at: number, endOffset: number): Buffer {
+  let kept: Buffer = Buffer.alloc(0)
+  let [count, maxTimestamp] = [0, NO_TIMESTAMP]
+  const skip = ({ bytes, end, offset, timestamp }: RecordSpan): boolean => {
+    if (offset >= endOffset) return false
+    kept = bytes.subarray(0, end)
+    count++
+    maxTimestamp = Math.max(maxTimestamp, timestamp)
+    return true
+  }
+  recordsOf(buffer, at, undefined, false, skip).next()
+  const type = compressionType(buffer, at) as CompressionType
+  const batch =
+    type === CompressionType.NONE
+      ? Buffer.concat([Buffer.alloc(HEADER_SIZE), kept])
+      : compress(type, kept, undefined, HEADER_SIZE)
+  writeHeader(batch, 0, batch.length, {
+    baseOffset: baseOffset(buffer, at),
+    partitionLeaderEpoch: partitionLeaderEpoch(buffer, at),
+    attributes: attributes(buffer, at),
+    lastOffsetDelta: endOffset - 1 - baseOffset(buffer, at),
+    baseTimestamp: baseTimestamp(buffer, at),
+    maxTimestamp,
+    producerId: producerId(buffer, at),
+    producerEpoch: producerEpoch(buffer, at),
+    baseSequence: baseSequence(buffer, at),
+    recordsCount: count,
+  })
+  return batch
+}
