@@ -41,7 +41,8 @@ const STDIN_FILE = 'stdin.json'
 
 interface SeedFile {
   readonly file: string
-  readonly content: Buffer
+  /** Undefined for the directory of a clone. */
+  readonly content: Buffer | undefined
   readonly topic: string
   /** The `samsa import` command for the same file and broker. */
   readonly alternative: string
@@ -72,6 +73,7 @@ async function readSeedFile(given: string, { value }: SeedCall): Promise<SeedFil
     {},
     control ? [shellOption('--control', control)] : [],
   )
+  if (diskStorage.isDirectory(file)) return { file, content: undefined, topic, alternative }
   if (!isSeedFile(file)) {
     throw new UsageError(`${file}: ${SEED_NAME_RULE}`, undefined, [
       `To load it as a data file, run: ${alternative}`,
@@ -120,6 +122,7 @@ async function post(
   api: ControlClient,
   { file, content, topic }: SeedFile,
 ): Promise<Of<typeof Seeded> | undefined> {
+  if (content === undefined) return undefined
   const isText = isUtf8(content) || UTF_16_MARKS.includes(content.toString('hex', 0, 2))
   const fits = HAS_MEDIA_TYPE.test(file) && content.length <= LIMITS.maxBodyBytes && isText
   if (!fits) return undefined
@@ -136,13 +139,18 @@ async function upload(
   api: ControlClient,
   { file, content, topic }: SeedFile,
 ): Promise<Of<typeof Seeded>> {
-  const files = new Map([[file, content]])
+  const files = new Map(content && [[file, content]])
+  const streamed = new Set<string>()
   const collector: SeedStorage = {
     ...diskStorage,
     read(name, maxMib) {
       const bytes = files.get(name) ?? diskStorage.read(name, maxMib)
       if (bytes !== undefined) files.set(name, bytes)
       return bytes
+    },
+    open(name) {
+      streamed.add(name)
+      return diskStorage.open(name)
     },
   }
   await readSeed(file, collector, topic)
@@ -153,6 +161,13 @@ async function upload(
       const base64 = bytes.toString('base64', start, start + CHUNK_BYTES)
       await api.post(path`/seed-uploads/${id}/files`, { path: name, base64 })
     }
+  }
+  for (const name of streamed) {
+    for await (const chunk of diskStorage.open(name)!())
+      await api.post(path`/seed-uploads/${id}/files`, {
+        path: name,
+        base64: chunk.toString('base64'),
+      })
   }
   return api.post(path`/seed-uploads/${id}/apply`, { path: file, topic })
 }
