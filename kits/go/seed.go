@@ -43,12 +43,14 @@ func (b *Broker) Seed(seed Spec) {
 	}
 }
 
-// SeedFile is like Seed, for a seed file or a data file.
+// SeedFile is like Seed, for a seed file, a data file or the directory of a clone.
 func (b *Broker) SeedFile(path string) {
 	b.t.Helper()
 	extension := filepath.Ext(path)
 	content, err := os.ReadFile(path)
-	if err == nil {
+	if info, statErr := os.Stat(path); statErr == nil && info.IsDir() {
+		err = b.loadSeed(path, nil, "", "")
+	} else if err == nil {
 		topic := strings.TrimSuffix(filepath.Base(path), extension)
 		err = b.loadSeed(path, content, seedMediaTypes[strings.ToLower(extension)], topic)
 	}

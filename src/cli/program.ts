@@ -33,6 +33,7 @@ const SUMMARIES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     records: 'Show and search the records of one or more topics',
     schemas: 'List, register, check and delete schemas',
     'export, import': 'Copy the records of a topic to or from a file',
+    clone: 'Copy records, offsets and schemas, to load them as a seed',
     'generate, resend': 'Produce test data, or resend dead letters',
     groups: 'Inspect groups and manage their offsets',
     configs: 'Show and change topic, broker and group configs',

@@ -39,7 +39,7 @@ class SeedOperations(ControlClient):
     def seed(self, seed: Seed) -> None:
         """Adds topics, records and offsets to the seed, which :meth:`reset` restores.
 
-        :param seed: a dictionary, or the path of a seed file or a data file
+        :param seed: a dictionary, or the path of a seed file, a data file or a clone
         """
         if not isinstance(seed, (str, os.PathLike)):
             content = json.dumps(seed, default=json_value).encode()
@@ -48,7 +48,8 @@ class SeedOperations(ControlClient):
             return
         path = Path(seed)
         try:
-            is_loaded = self._post_seed(path.read_bytes(), SEED_MEDIA_TYPES.get(path.suffix.lower()), path.stem)
+            media_type = SEED_MEDIA_TYPES.get(path.suffix.lower())
+            is_loaded = not path.is_dir() and self._post_seed(path.read_bytes(), media_type, path.stem)
         except SamsaError as error:
             raise SamsaError(f"{path}: {error}", error.code) from None
         if not is_loaded:

@@ -4,6 +4,7 @@ import type { UncheckedArguments } from '../parsing/parser.js'
 import { type CommandDefinition, HELP_OPTION, type Options } from '../parsing/parser.js'
 import { aclCommands } from './access/acls.js'
 import { userCommands } from './access/users.js'
+import { cloneCommand } from './clone/command.js'
 import { brokerCommands } from './cluster/brokers.js'
 import { clusterInfoCommand } from './cluster/cluster-info.js'
 import { configCommands } from './cluster/configs.js'
@@ -36,6 +37,7 @@ const KAFKA_COMMANDS: readonly CommandForm[] = [
   ...recordCommands,
   ...schemaCommands,
   ...transferCommands,
+  cloneCommand,
   ...groupCommands,
   ...shareGroupCommands,
   ...configCommands,

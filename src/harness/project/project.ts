@@ -24,7 +24,9 @@ export function forTests(project: Project): Project {
     ...rest,
     port: 0,
     ...(consolePort === false && { consolePort }),
-    schemaRegistry: Boolean(rest.schemaRegistry) && { port: 0 },
+    ...(rest.schemaRegistry !== undefined && {
+      schemaRegistry: rest.schemaRegistry && { port: 0 },
+    }),
     config: withoutPlacement(Object.entries(rest.config ?? {})),
   }
   return { ...project, options }

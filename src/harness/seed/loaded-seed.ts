@@ -1,6 +1,7 @@
 import type { RecordSource } from '../../record-io/read/record-source.js'
 import type { RecordImport } from '../../record-io/write/record-import.js'
 import type { Locate, Problem } from '../../util/key-path.js'
+import type { StoredClone } from './clone/stored-clone.js'
 import type { Seed } from './seed.js'
 import type { SeedVersions } from './subject-updates.js'
 
@@ -8,6 +9,8 @@ import type { SeedVersions } from './subject-updates.js'
 export interface LoadedSeed extends Seed {
   /** The records of a data file, which are parsed again when they are written. */
   readonly records?: RecordImport
+  /** The records, committed offsets and schemas of a clone, whose topics and groups the seed lists. */
+  readonly clone?: StoredClone
   /** The content of each topic's `file`. */
   readonly files?: ReadonlyMap<string, RecordSource>
   /** The text of each topic's template. */
@@ -28,3 +31,16 @@ export interface LoadedSeed extends Seed {
 /** Returns a problem's message, with the seed's file and line if it has a file. */
 export const locateIn = ({ locate }: LoadedSeed, problem: Problem): string =>
   locate?.(problem) ?? problem.message
+
+/** Tests whether a seed is a clone whose records need a schema registry. */
+export const hasClonedSchemas = ({ clone }: LoadedSeed): boolean =>
+  clone !== undefined && clone.description.subjects.length > 0
+
+/** Enables the schema registry for a clone with schemas, unless the options decide it. */
+export function withCloneRegistry<Options extends { readonly schemaRegistry?: unknown }>(
+  options: Options,
+  seeds: readonly LoadedSeed[],
+): Options {
+  const isNeeded = options.schemaRegistry === undefined && seeds.some(hasClonedSchemas)
+  return isNeeded ? { ...options, schemaRegistry: true } : options
+}

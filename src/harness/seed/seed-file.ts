@@ -81,7 +81,7 @@ export async function loadTrackedSeed(seed: Seed | string): Promise<LoadedSeed> 
 }
 
 /**
- * Reads a seed file, and the files that it names.
+ * Reads a seed file and the files that it names, or the directory of a clone.
  * @param topic the default topic of a data file's records (default: its base name)
  * @throws TypeError if it is invalid
  */
@@ -90,6 +90,12 @@ export async function readSeed(
   storage: SeedStorage,
   topic?: string,
 ): Promise<LoadedSeed> {
+  if (storage.isDirectory(path)) {
+    const { readClone } = await import('./clone/clone-seed.js')
+    return withFiles(await readClone(path, storage), '', storage)
+  }
+  if (!suffixOf(path) && storage.open(path) === undefined)
+    throw new TypeError(`${path}: no such file or directory`)
   const format = seedFormatOf(path)
   const parsed = await parseSeed(
     requireFile(storage, path, MAX_MIB[format]),

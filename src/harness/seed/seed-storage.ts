@@ -1,4 +1,5 @@
 import { absolutePath } from '../../env/disk/absolute-path.js'
+import { fileChunks, isNamedDirectory, namedPathType } from '../../env/disk/host-files.js'
 import { NodeDisk } from '../../env/disk/node-disk.js'
 import { type ReadLimits, UPLOAD_LIMITS } from '../../record-io/read/read-limits.js'
 
@@ -15,6 +16,9 @@ export interface SeedStorage {
   read(path: string, maxMib: number): Buffer | undefined
   /** Returns the paths in a directory. @param directory a result of {@link directoryOf} */
   list(directory: string): readonly string[]
+  isDirectory(path: string): boolean
+  /** Returns a function that reads a file of any size in chunks, or undefined if it does not exist. */
+  open(path: string): (() => Iterable<Buffer> | AsyncIterable<Buffer>) | undefined
 }
 
 export const diskStorage: SeedStorage = {
@@ -32,6 +36,11 @@ export const diskStorage: SeedStorage = {
     const entries = new NodeDisk().list(absolutePath(directory)) ?? []
     return entries.map(({ name }) => directory + name)
   },
+  isDirectory: (path) => isNamedDirectory(path),
+  open(path) {
+    const absolute = absolutePath(path)
+    return namedPathType(absolute) === 'file' ? () => fileChunks(absolute) : undefined
+  },
 }
 
 /** @param files the content by path */
@@ -42,7 +51,18 @@ export const memoryStorage = (files: ReadonlyMap<string, Buffer>): SeedStorage =
     return files.get(path)
   },
   list: (directory) => [...files.keys()].filter((path) => directoryOf(path) === directory),
+  isDirectory: (path) =>
+    [...files.keys()].some((each) => directoryOf(each) === pathIn(`${path}/`, '')),
+  open(path) {
+    const content = files.get(path)
+    return content && (() => chunksOf(content))
+  },
 })
+
+function* chunksOf(content: Buffer): Generator<Buffer> {
+  for (let start = 0; start < content.length; start += MIB)
+    yield content.subarray(start, start + MIB)
+}
 
 function requireSize(path: string, bytes: number, maxMib: number): void {
   if (bytes <= maxMib * MIB) return

@@ -1,10 +1,12 @@
 import { RecordState } from '../../broker/share/run-list.js'
+import { AbortedTransactions } from '../../client/consumer/aborted-transactions.js'
 import { ConfigResourceType } from '../../metadata/config/resource.js'
 import type { MetadataImage } from '../../metadata/image.js'
 import { committedOffsets } from '../../observe/inspect/groups.js'
 import { sharedPartitions } from '../../observe/inspect/share-deliveries.js'
 import type { LocalBrokers } from '../../observe/local-broker.js'
 import { batchesOf, nextBatch, nextOffset } from '../../protocol/records/index.js'
+import { UnfinishedTransactions } from '../../protocol/records/unfinished-transactions.js'
 import { type Log, readIfRetained } from '../../storage/log/log.js'
 import type { CleanupHold } from '../seed/cleanup-hold.js'
 import {
@@ -103,19 +105,26 @@ async function captureTopic(running: LocalBrokers, name: string): Promise<TopicS
 async function capturePartition(log: Log): Promise<PartitionSnapshot> {
   const { partition, logStartOffset, lastStableOffset: endOffset } = log
   const slices: Buffer[] = []
+  const unfinished = new UnfinishedTransactions()
   let offset = logStartOffset
   while (offset < endOffset) {
     const slice = await readIfRetained(log, offset, () =>
-      log.read(offset, SLICE_BYTES, endOffset, true),
+      log.readCommitted(offset, SLICE_BYTES, endOffset, true),
     )
     if (slice === undefined) return capturePartition(log)
     const whole = Buffer.from(slice.records.subarray(0, wholeBytes(slice.records)))
     slice.release()
     if (whole.length === 0) break
-    for (const at of batchesOf(whole)) offset = nextOffset(whole, at)
+    const aborted = new AbortedTransactions(slice.abortedTransactions)
+    for (const at of batchesOf(whole)) {
+      unfinished.add(whole, at, aborted.has(whole, at))
+      offset = nextOffset(whole, at)
+    }
     slices.push(whole)
   }
-  return { partition, logStartOffset, endOffset, slices }
+  const markers = unfinished.markers(endOffset)
+  slices.push(...markers)
+  return { partition, logStartOffset, endOffset: endOffset + markers.length, slices }
 }
 
 function wholeBytes(records: Buffer): number {

@@ -6,24 +6,15 @@ import { pause } from '../../env/time/clock.js'
 import { describeGroup } from '../../observe/inspect/groups.js'
 import type { LocalBrokers } from '../../observe/local-broker.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import { batchesOf, setPartitionLeaderEpoch } from '../../protocol/records/index.js'
-import { completed } from '../../util/completed.js'
 import type { ServerFaults } from '../nodes/server-faults.js'
+import { loadPartitions } from '../seed/partition-copy.js'
 import { shareGroupsWarning } from '../seed/share-groups-warning.js'
 import { resourceConfigs } from './capture.js'
 import { shiftOffsets } from './shift-offsets.js'
-import type {
-  BrokerSnapshot,
-  PartitionSnapshot,
-  ShareGroupSnapshot,
-  TopicSnapshot,
-} from './snapshot.js'
+import type { BrokerSnapshot, ShareGroupSnapshot, TopicSnapshot } from './snapshot.js'
 
 const MAX_REBALANCE_WAIT_MS = 10_000
 const REBALANCE_POLL_MS = 5
-
-/** Replicas catch up within milliseconds, unless too few of them are available. */
-const REPLICATION_TIMEOUT_MS = 5000
 
 /** The existing topics, groups and transactions that a restore replaces. */
 export interface RestoreScope {
@@ -109,14 +100,10 @@ export class SnapshotRestorer {
 
   /** Writes the snapshot's records and offsets to existing topics. */
   async #load(snapshot: BrokerSnapshot): Promise<void> {
-    for (const { name, partitions } of snapshot.topics) {
-      for (const partition of partitions) await this.#append(name, partition)
-    }
-    await Promise.all(
-      snapshot.topics.flatMap(({ name, partitions }) =>
-        partitions.map((partition) => this.#commit(name, partition)),
-      ),
+    const copies = snapshot.topics.flatMap(({ name: topic, partitions }) =>
+      partitions.map((each) => ({ ...each, topic, slices: copiesOf(each.slices) })),
     )
+    await loadPartitions(this.running, copies)
     for (const { groupId, offsets } of snapshot.groups) {
       const commits = offsets.map(({ topic, partition, offset, metadata }) => {
         return { topic, partition, offset: BigInt(offset), metadata: metadata ?? '' }
@@ -216,41 +203,9 @@ export class SnapshotRestorer {
       await this.admin.changeConfigs(type, name, new Map(changed))
     }
   }
+}
 
-  /** Records keep their offsets and timestamps, and get the new leader epoch. */
-  async #append(topic: string, snapshot: PartitionSnapshot): Promise<void> {
-    const { endOffset, slices } = snapshot
-    const partition = this.running.partition(topic, snapshot.partition)
-    const { log } = partition
-    if (slices.length === 0 && endOffset > log.logEndOffset) {
-      await completed((done) => log.truncateFullyAndStartAt(endOffset, done))
-      log.updateHighWatermark(endOffset)
-    }
-    for (const slice of slices) {
-      const batches = Buffer.from(slice)
-      for (const at of batchesOf(batches)) {
-        setPartitionLeaderEpoch(batches, at, partition.leaderEpoch)
-      }
-      await completed((done) => partition.appendWithOffsets(batches, done))
-    }
-  }
-
-  /**
-   * Waits until the appended records are committed. The log start offset cannot advance into them before
-   * that.
-   */
-  async #commit(topic: string, snapshot: PartitionSnapshot): Promise<void> {
-    const partition = this.running.partition(topic, snapshot.partition)
-    const { log } = partition
-    const { replicas } = this.running.each.find(({ logs }) => {
-      return logs.log(topic, snapshot.partition) === log
-    })!
-    // Ignore a timeout, so that a cluster that a test has left broken can still be reset.
-    await new Promise((resolve) => {
-      replicas.whenCommitted(partition, log.logEndOffset, REPLICATION_TIMEOUT_MS, resolve)
-    })
-    if (snapshot.logStartOffset > log.logStartOffset) {
-      log.advanceLogStartOffset(snapshot.logStartOffset)
-    }
-  }
+/** The log changes the batches that it receives, and a snapshot can be restored again. */
+function* copiesOf(slices: readonly Buffer[]): Generator<Buffer> {
+  for (const slice of slices) yield Buffer.from(slice)
 }

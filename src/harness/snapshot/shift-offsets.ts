@@ -27,8 +27,10 @@ export function shiftOffsets(
     seeded.get(topic)?.get(partition) ?? { partition, logStartOffset: 0, endOffset: 0, slices: [] }
   const shift: Shift = (topic, partition) => {
     const end = topic === SCHEMAS_TOPIC ? undefined : endOffsets.get(topic)?.[partition]
-    const { slices, endOffset } = partitionOf(topic, partition)
-    return end === undefined ? end : end - (slices[0] ? baseOffset(slices[0], 0) : endOffset)
+    const { slices, logStartOffset, endOffset } = partitionOf(topic, partition)
+    // The log can start inside its first batch, or in a gap before it.
+    const first = slices[0] ? Math.min(baseOffset(slices[0], 0), logStartOffset) : endOffset
+    return end === undefined ? end : end - first
   }
   const topics = [...endOffsets].map(([name, ends]) => {
     const partitions = ends.flatMap((_, partition) => {

@@ -96,7 +96,7 @@ export const START_FLAGS = {
   seed: {
     value: 'FILE',
     multiple: true,
-    help: 'Load topics, records and offsets from YAML, JSON, JSONL or CSV, keeping existing data',
+    help: 'Load topics, records and offsets from YAML, JSON, JSONL, CSV or a clone, keeping existing data',
   },
   fault: {
     value: 'FAULT',

@@ -30,7 +30,7 @@ record Seed(String content, String mediaType, String topic, Path file) {
           default -> null;
         };
     try {
-      boolean isText = mediaType != null && Files.size(file) <= MAX_BODY_BYTES;
+      boolean isText = mediaType != null && !Files.isDirectory(file) && Files.size(file) <= MAX_BODY_BYTES;
       return new Seed(isText ? Files.readString(file) : null, mediaType, name.substring(0, dot), file);
     } catch (CharacterCodingException e) {
       return new Seed(null, null, null, file);

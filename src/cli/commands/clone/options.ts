@@ -1,0 +1,31 @@
+import type { CommandContext } from '../../context/command.js'
+import type { Options } from '../../parsing/options.js'
+import { registryOption } from '../common/record-options.js'
+
+export const cloneOptions = {
+  topics: {
+    value: 'REGEX',
+    help: 'Copy the topics whose whole name matches (default: those with offsets of --groups)',
+    multiple: true,
+  },
+  groups: {
+    value: 'GROUP,...',
+    help: 'Copy the committed offsets of these groups',
+    multiple: true,
+  },
+  from: {
+    value: 'PLACE',
+    help: "Start at earliest, an offset, a date, @UNIX_MS, or a relative time such as '1h ago' (default: the offsets of --groups; earliest without one, and for a compacted topic)",
+  },
+  until: { value: 'PLACE', help: 'Stop before this offset or time (default: latest)' },
+  num: { value: 'N', help: 'Copy at most the first N offsets of each partition' },
+  last: { value: 'N', help: 'Copy only the last N offsets of each partition' },
+  'schema-registry': registryOption,
+  'max-size': { value: 'SIZE', help: 'Refuse to copy more than this size (default: 1GB)' },
+  'max-rate': {
+    value: 'SIZE',
+    help: 'Fetch at most this size per second, such as 5MB (default: unlimited)',
+  },
+} satisfies Options
+
+export type CloneCall = CommandContext<typeof cloneOptions>
