@@ -48,8 +48,8 @@ const usesLocalReplicas = flag(
   "Present if the result is based on a local follower's offsets, which can be stale.",
 )
 
-export function partitionModel(view: PartitionView): Of<typeof Partition> {
-  if (view.isAvailable) return view
+export function partitionModel({ isEndUnknown, ...view }: PartitionView): Of<typeof Partition> {
+  if (view.isAvailable) return isEndUnknown ? { ...view, logEndOffset: null } : view
   return {
     ...view,
     logStartOffset: null,

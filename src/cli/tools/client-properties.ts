@@ -3,6 +3,7 @@ import { readNamedFile } from '../../env/disk/host-files.js'
 import { KNOWN_CLASSES } from '../../node/supported-config.js'
 import { jaasText } from '../../protocol/java/jaas-text.js'
 import { parseProperties } from '../../protocol/java/properties.js'
+import { LOGIN_PROPERTIES } from '../../security/sasl/configured-login.js'
 import { isDefaultClass } from '../../security/sasl/default-classes.js'
 import { parseJaasFile } from '../../security/sasl/jaas-config.js'
 import { textOrLatin1 } from '../../util/text.js'
@@ -31,8 +32,7 @@ const CONNECTION_PROPERTIES = [
   'security.protocol',
   'reconnect.backoff.ms',
   'reconnect.backoff.max.ms',
-  'sasl.mechanism',
-  'sasl.jaas.config',
+  ...LOGIN_PROPERTIES,
   'ssl.protocol',
   'ssl.enabled.protocols',
   'ssl.cipher.suites',
@@ -47,13 +47,7 @@ const CONNECTION_PROPERTIES = [
   ]),
 ]
 /** Unsupported properties that would change how the client authenticates or whom it trusts. */
-const REJECTED_WITH_SASL = [
-  'sasl.login.class',
-  'sasl.login.callback.handler.class',
-  'security.providers',
-  'sasl.client.callback.handler.class',
-  'sasl.oauthbearer.token.endpoint.url',
-]
+const REJECTED_WITH_SASL = ['security.providers']
 const REJECTED_WITH_TLS = ['ssl.engine.factory.class', 'ssl.provider', 'security.providers']
 const JAAS_SECTION = 'KafkaClient'
 
