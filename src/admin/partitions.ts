@@ -15,6 +15,7 @@ import {
   OffsetForLeaderEpochResponse,
 } from '../protocol/schema/offset-for-leader-epoch.js'
 import { groupByTopic } from '../protocol/topic-partition.js'
+import { ifSupported } from './if-supported.js'
 import type { PartitionView } from './views.js'
 
 const OFFSET_FOR_LEADER_EPOCH_VERSION = 4
@@ -38,7 +39,8 @@ export function partitionViews(
       queryLeaders(brokers, all, timestampQuery(EARLIEST)),
       queryLeaders(brokers, all, timestampQuery(LATEST)),
       queryLeaders(brokers, all, timestampQuery(LATEST, READ_COMMITTED)),
-      queryLeaders(brokers, all, logEnds),
+      // A broker whose metadata has no leader epochs cannot look one up.
+      all.every(hasEpoch) ? ifSupported(queryLeaders(brokers, all, logEnds)) : undefined,
     ])
     return new Map(
       topics.map(({ name, partitions }) => {
@@ -56,7 +58,8 @@ export function partitionViews(
             logStartOffset: at(starts),
             highWatermark: at(highs),
             lastStableOffset: at(stables),
-            logEndOffset: at(ends),
+            logEndOffset: at(ends ?? highs),
+            ...(ends === undefined && { isEndUnknown: true }),
           }
         })
         return [name!, views.sort((a, b) => a.partition - b.partition)]
@@ -64,6 +67,9 @@ export function partitionViews(
     )
   })
 }
+
+const hasEpoch = ({ leader, currentLeaderEpoch }: LedPartition): boolean =>
+  leader === NO_LEADER || currentLeaderEpoch >= 0
 
 /** The end offset of the current leader epoch is the log end offset. */
 const logEnds: OffsetQuery<LedPartition> = async (leader, wanted) => {

@@ -83,6 +83,8 @@ export interface PartitionView {
   readonly highWatermark: number
   readonly lastStableOffset: number
   readonly logEndOffset: number
+  /** Present if the leader cannot report its log end offset. That field is then the high watermark. */
+  readonly isEndUnknown?: boolean
 }
 
 /** A topic. Reading one that does not exist throws. */

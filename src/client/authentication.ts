@@ -23,7 +23,8 @@ export interface SaslClientExchange {
 export interface ClientLogin {
   /** SASL mechanism name, such as `PLAIN`. */
   readonly mechanism: string
-  begin(): SaslClientExchange
+  /** @param host the server's host name */
+  begin(host: string): SaslClientExchange
 }
 
 /** Sends a request in the highest version that both nodes support. */
@@ -48,6 +49,7 @@ export class SaslSession {
     private readonly login: ClientLogin,
     private readonly send: SendRequest,
     private readonly clock: Clock,
+    private readonly host: string,
   ) {}
 
   /** The re-authentication to await before sending a request; undefined if none is due. */
@@ -72,7 +74,7 @@ export class SaslSession {
         `SASL mechanism ${mechanism} is not enabled on the server`,
       )
     }
-    const exchange = this.login.begin()
+    const exchange = this.login.begin(this.host)
     let sessionLifetimeMs = 0
     let token = await exchange.next()
     while (token !== undefined) {

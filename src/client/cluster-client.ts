@@ -11,6 +11,7 @@ import {
 } from '../protocol/schema/find-coordinator.js'
 import { MetadataRequest, MetadataResponse } from '../protocol/schema/metadata.js'
 import type { TopicPartition } from '../protocol/topic-partition.js'
+import { configuredBroker, isControllerApi, isMisdirected } from './admin-routing.js'
 import type { ClientSecurity } from './authentication.js'
 import type { Brokers, CoordinatorKind, PartitionQuery, RouteOptions } from './brokers.js'
 import { describeConnectionError } from './connection-errors.js'
@@ -89,9 +90,17 @@ export async function tryBootstrapServers<T>(
 export class ClusterClient implements Brokers {
   /**
    * Sends to the bootstrap broker, or to another broker while that one is unreachable. As with
-   * Kafka's clients, a resent request may fail because the first attempt took effect.
+   * Kafka's clients, a resent request may fail because the first attempt took effect. A request that
+   * only the controller or one broker can serve goes to that node.
    */
-  readonly client: RequestClient = { send: (...request) => this.#sendToAny(...request) }
+  readonly client: RequestClient = {
+    send: (...request) => {
+      const [{ key }, , , body] = request
+      const nodeId = configuredBroker(key, body)
+      if (nodeId !== undefined) return this.broker(nodeId).send(...request)
+      return isControllerApi(key) ? this.#sendToController(...request) : this.#sendToAny(...request)
+    },
+  }
   /** The pacing clock. */
   readonly clock: Clock
   readonly #clients: NodeClients
@@ -116,6 +125,8 @@ export class ClusterClient implements Brokers {
   /** Whether any broker has been reached at its advertised address. */
   #isAnyReached = false
   #isConnected = false
+  /** From the last Metadata response. With KRaft, it is any broker. */
+  #controllerId = -1
   /** The bootstrap address that has responded. */
   #firstAddress: string | undefined
   #otherBootstrap: readonly NetworkAddress[] = []
@@ -279,6 +290,22 @@ export class ClusterClient implements Brokers {
     })
   }
 
+  /** Tries the usual broker first: with KRaft, it forwards the request, and then has the change for the next read. */
+  async #sendToController<V, I, RV, RI>(
+    ...request: Parameters<typeof this.client.send<V, I, RV, RI>>
+  ): Promise<RV> {
+    const response = await this.#sendToAny(...request)
+    if (!isMisdirected(response)) return response
+    return this.withFailover(async () => {
+      await this.topics([])
+      if (this.#controllerId >= 0) {
+        const redirected = await this.broker(this.#controllerId).send(...request)
+        if (!isMisdirected(redirected)) return redirected
+      }
+      throw namedError('the cluster has no active controller', ErrorCode.NOT_CONTROLLER)
+    })
+  }
+
   async #sendToAny<V, I, RV, RI>(
     ...request: Parameters<typeof this.client.send<V, I, RV, RI>>
   ): Promise<RV> {
@@ -365,6 +392,7 @@ export class ClusterClient implements Brokers {
     })
     // A response with only an error has no brokers.
     if (response.brokers.length > 0) this.#brokers.clear()
+    this.#controllerId = response.controllerId
     for (const broker of response.brokers) this.#brokers.set(broker.nodeId, broker)
     for (const { name, topicId, partitions } of response.topics) {
       if (partitions.length > 0) this.#topicIds.set(name!, topicId)

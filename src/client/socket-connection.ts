@@ -11,19 +11,25 @@ import { servedVersions } from '../network/versions.js'
 import { apiName } from '../protocol/api-keys.js'
 import { SIZE_BYTES } from '../protocol/big-endian.js'
 import { decodeResponseFrame, encodeRequestFrame } from '../protocol/codec/headers.js'
-import type { AnyMessage, Message, Versions } from '../protocol/codec/index.js'
+import {
+  type AnyMessage,
+  EncodeError,
+  type Message,
+  type Versions,
+} from '../protocol/codec/index.js'
 import { ErrorCode, KafkaError } from '../protocol/errors.js'
 import { ApiVersionsRequest, ApiVersionsResponse } from '../protocol/schema/api-versions.js'
 import type { ClientSecurity } from './authentication.js'
 import { type ClientLogin, SaslSession, type SendRequest } from './authentication.js'
+import { sendInVersion } from './older-versions.js'
 
 /** The largest value of the size prefix. */
 const MAX_RESPONSE_BYTES = 0x7fffffff
 /** A larger size prefix may be garbage, so memory then grows only as bytes arrive. */
 const MAX_RESERVED_BYTES = 64 * 1024 * 1024
 const MAX_CORRELATION_ID = 0x7fffffff
-/** Version 5 adds nothing that this client uses, and would cost a second request before Kafka 4.4. */
-const API_VERSIONS_VERSION = 4
+/** Later versions add nothing that this client uses, and Azure Event Hubs closes the connection at version 4. */
+const API_VERSIONS_VERSION = 3
 /** A timer that is this late, in ms, shows that the process was not running. */
 const MIN_PAUSE_MS = 100
 const PAUSE_GRACE_MS = 1000
@@ -109,7 +115,9 @@ export class SocketConnection implements SocketListener {
         if (renewal !== undefined) await renewal.catch((error) => this.#closeAndThrow(error))
         if (isTimedOut) return undefined
         isSent = true
-        return this.#exchange(request, response, version, body)
+        const exchange = (each: I) => this.#exchange(request, response, version, each)
+        if (version >= Math.min(maxVersion, request.versions.max)) return exchange(body)
+        return sendInVersion(request.key, version, body, exchange).catch(asUnsupported)
       }
       // The result is undefined only after a timeout, which has already rejected the promise.
       void send()
@@ -221,7 +229,7 @@ export class SocketConnection implements SocketListener {
       const version = negotiateVersion(request, nodeVersions, Number.POSITIVE_INFINITY)
       return this.#exchange(request, response, version, body)
     }
-    const session = new SaslSession(login, send, this.#options.clock)
+    const session = new SaslSession(login, send, this.#options.clock, this.#options.address.host)
     await session.begin()
     this.#session = session
   }
@@ -285,6 +293,13 @@ function afterTimeout(clock: Clock, timeoutMs: number, onTimeout: () => void): T
     else timer = clock.after(Math.min(timeoutMs, PAUSE_GRACE_MS), onTimeout)
   })
   return { cancel: () => timer.cancel() }
+}
+
+/** Reports a field that the negotiated version lacks as Kafka's clients do. */
+function asUnsupported(error: unknown): never {
+  if (!(error instanceof EncodeError)) throw error
+  const message = `the remote node is too old for this request: ${error.message}`
+  throw new KafkaError(ErrorCode.UNSUPPORTED_VERSION, message, { cause: error })
 }
 
 export function sizePrefix(frame: Buffer): Buffer {

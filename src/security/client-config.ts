@@ -1,23 +1,10 @@
-import type { ClientLogin, ClientSecurity } from '../client/authentication.js'
-import type { Random } from '../env/random.js'
-import type { Clock } from '../env/time/clock.js'
+import type { ClientSecurity } from '../client/authentication.js'
 import { securityConfigs } from '../metadata/config/broker/security.js'
 import { Config } from '../metadata/config/config.js'
 import { ConfigException } from '../metadata/config/config-exception.js'
-import { clientLogin } from './sasl/client-login.js'
-import { parseJaasConfig } from './sasl/jaas-config.js'
+import { type ClientEnvironment, configuredLogin } from './sasl/configured-login.js'
 
 const PROTOCOLS = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL']
-/** Apache Kafka's default, which requires Kerberos. */
-const DEFAULT_MECHANISM = 'GSSAPI'
-const MECHANISMS = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512', 'OAUTHBEARER']
-
-/** The dependencies of SASL authentication. */
-export interface ClientEnvironment {
-  /** The pacing clock. */
-  readonly clock: Clock
-  readonly random: Random
-}
 
 /**
  * Builds client security from Kafka client properties: `security.protocol`, `ssl.*` and `sasl.*`.
@@ -37,7 +24,7 @@ export async function clientSecurity(
   if (protocol === 'PLAINTEXT') return undefined
   return {
     ...(protocol.endsWith('SSL') && { tls: await clientTls(properties) }),
-    ...(protocol.startsWith('SASL') && { login: loginOf(properties, environment) }),
+    ...(protocol.startsWith('SASL') && { login: await configuredLogin(properties, environment) }),
   }
 }
 
@@ -54,20 +41,4 @@ async function clientTls(properties: ReadonlyMap<string, string>): Promise<Clien
     context: () => context,
     checksHost: settings.get('ssl.endpoint.identification.algorithm') !== '',
   }
-}
-
-function loginOf(
-  properties: ReadonlyMap<string, string>,
-  environment: ClientEnvironment,
-): ClientLogin {
-  const mechanism = (properties.get('sasl.mechanism') ?? DEFAULT_MECHANISM).trim()
-  if (!MECHANISMS.includes(mechanism)) {
-    throw new ConfigException(
-      `Unsupported sasl.mechanism ${mechanism}: must be one of ${MECHANISMS.join(', ')}`,
-    )
-  }
-  const jaas = properties.get('sasl.jaas.config')
-  if (jaas === undefined)
-    throw new ConfigException('sasl.jaas.config is required for SASL authentication')
-  return clientLogin({ mechanism, modules: [parseJaasConfig(jaas)], ...environment })
 }

@@ -2,6 +2,10 @@ import { absolutePath } from '../../env/disk/absolute-path.js'
 import { readNamedFile } from '../../env/disk/host-files.js'
 import { resolveConfigVariables } from '../../metadata/config/config-providers.js'
 import { parseProperties } from '../../protocol/java/properties.js'
+import {
+  isLibrdkafkaFile,
+  parseLibrdkafkaProperties,
+} from '../../security/librdkafka-properties.js'
 import { textOrLatin1 } from '../../util/text.js'
 import type { CommandSyntax, UncheckedArguments } from '../parsing/parser.js'
 import { printError } from '../terminal/terminal.js'
@@ -9,10 +13,12 @@ import { printError } from '../terminal/terminal.js'
 /** Kafka client settings, as in a `--command-config` file. */
 export type ClientProperties = ReadonlyMap<string, string>
 
-/** @throws Error with a user-facing message that never quotes the file's content */
+/** Reads the file of a Java or librdkafka client. @throws Error with a user-facing message that never quotes the file's content */
 export function readClientConfig(file: string): ClientProperties {
   try {
-    const properties = parseProperties(textOrLatin1(readNamedFile(absolutePath(file))))
+    const text = textOrLatin1(readNamedFile(absolutePath(file)))
+    if (isLibrdkafkaFile(text)) return parseLibrdkafkaProperties(text)
+    const properties = parseProperties(text)
     if (!properties.has('config.providers')) return properties
     return resolveConfigVariables(properties, { warn: (_, message) => printError(message) })
   } catch (error) {

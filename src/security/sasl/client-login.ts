@@ -19,6 +19,8 @@ export interface ClientLoginOptions {
   readonly clock: Clock
   /** Retrieves the OAUTHBEARER token. By default, an unsecured token is created. */
   readonly token?: (() => Promise<string>) | undefined
+  /** The SASL extensions that accompany that token. */
+  readonly extensions?: ReadonlyMap<string, string>
 }
 
 /** Creates the client side of SASL authentication from a JAAS configuration. */
@@ -47,10 +49,15 @@ function exchangeOf(options: ClientLoginOptions): SaslClientExchange {
   }
 }
 
-const oauthClient = ({ modules, clock, token }: ClientLoginOptions): SaslClientExchange => ({
+const oauthClient = ({
+  modules,
+  clock,
+  token,
+  extensions = new Map(),
+}: ClientLoginOptions): SaslClientExchange => ({
   next: async (challenge) => {
     if (challenge !== undefined) return challenge.length === 0 ? undefined : ACKNOWLEDGED
-    if (token !== undefined) return initialResponse(await token(), new Map())
+    if (token !== undefined) return initialResponse(await token(), extensions)
     const own = unsecuredToken(modules[0]!.options, clock.now())
     return initialResponse(own.token, own.extensions)
   },

@@ -1,7 +1,6 @@
 import { withFailureNote } from '../../../admin/changes.js'
 import { byName, ConfigSource, configSourceName, describeConfigs } from '../../../admin/configs.js'
 import { ConfigResourceType } from '../../../metadata/config/resource.js'
-import type { KafkaOperations } from '../../../operations/kafka-operations.js'
 import {
   type CommandContext,
   type CommandForm,
@@ -91,7 +90,7 @@ function resourceType({ args: [kind] }: CommandContext): ConfigResourceType {
 async function configsOutput(call: CommandContext, isAll: boolean): Promise<CommandOutput> {
   const [type, name] = [resourceType(call), call.args[1]!]
   const kafka = await call.kafka()
-  const all = await describeConfigs(clientFor(kafka, type, name), type, name)
+  const all = await describeConfigs(kafka.brokers.client, type, name)
   const configs = all
     .filter(({ configSource }) => isAll || !STATIC_SOURCES.has(configSource))
     .map(({ name: key, value, configSource }) => {
@@ -100,10 +99,4 @@ async function configsOutput(call: CommandContext, isAll: boolean): Promise<Comm
     .sort(byName)
   const rows = configs.map(({ name: key, value, source }) => [key, cell(value), source])
   return { json: { configs }, lines: table(['NAME', 'VALUE', 'SOURCE'], rows) }
-}
-
-/** Routes a request for a broker's configs to that broker, as Kafka requires. */
-function clientFor({ brokers }: KafkaOperations, type: ConfigResourceType, name: string) {
-  const isBroker = type === ConfigResourceType.BROKER && /^\d+$/.test(name)
-  return isBroker ? brokers.broker(Number(name)) : brokers.client
 }

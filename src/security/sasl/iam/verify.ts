@@ -6,7 +6,7 @@ import { IAM_USERS, type IamUsers } from './users.js'
 
 const ALGORITHM = 'AWS4-HMAC-SHA256'
 const SIGNATURE = 'X-Amz-Signature'
-const FIXED_PARAMETERS = {
+export const FIXED_PARAMETERS = {
   Action: 'kafka-cluster:Connect',
   'X-Amz-Algorithm': ALGORITHM,
   'X-Amz-SignedHeaders': 'host',
@@ -88,7 +88,7 @@ function lifetimeMs(request: SignedRequest): number {
 }
 
 /** @param scope `DATE/REGION/SERVICE/aws4_request` */
-function signatureOf(request: SignedRequest, scope: string, secret: string): string {
+export function signatureOf(request: SignedRequest, scope: string, secret: string): string {
   const { host, path, query } = request
   const names = [...query.keys()].filter((name) => name !== SIGNATURE).sort()
   const pairs = names.map((name) => `${uriEncode(name)}=${uriEncode(query.get(name)!)}`)
@@ -100,7 +100,7 @@ function signatureOf(request: SignedRequest, scope: string, secret: string): str
 }
 
 /** Percent-encodes every UTF-8 byte except RFC 3986's unreserved characters. */
-function uriEncode(text: string): string {
+export function uriEncode(text: string): string {
   const bytes = Buffer.from(text).toString('latin1')
   return bytes.replace(/[^\w.~-]/g, (byte) => {
     const hex = byte.charCodeAt(0).toString(16)

@@ -3,10 +3,13 @@ import { fileURLToPath } from '../../../env/disk/host-paths.js'
 import type { Logger } from '../../../env/logger.js'
 import { postForm } from '../../../env/net/node-http.js'
 import type { Clock } from '../../../env/time/clock.js'
+import type { securityConfigs } from '../../../metadata/config/broker/security.js'
+import type { Config } from '../../../metadata/config/config.js'
 import { ConfigException } from '../../../metadata/config/config-exception.js'
-import type { ListenerConfig } from '../../../metadata/config/listener-config.js'
 import { textOrLatin1 } from '../../../util/text.js'
 import type { JaasOptions } from '../jaas-config.js'
+
+type Settings = Pick<Config<typeof securityConfigs>, 'get'>
 
 const URL_SETTING = 'sasl.oauthbearer.token.endpoint.url'
 const TIMEOUT_MS = 10_000
@@ -17,10 +20,7 @@ const TIMEOUT_MS = 10_000
  * @param options the login module options, which can also supply `clientId`, `clientSecret` and `scope`
  * @throws ConfigException for invalid settings
  */
-export function tokenRetriever(
-  settings: ListenerConfig,
-  options: JaasOptions,
-): () => Promise<string> {
+export function tokenRetriever(settings: Settings, options: JaasOptions): () => Promise<string> {
   const text = settings.get(URL_SETTING)
   if (text === null || !URL.canParse(text)) {
     throw new ConfigException(`${URL_SETTING} is not a valid URL: ${text}`)
@@ -78,7 +78,7 @@ function expiryMsOf(token: string): number {
 }
 
 function required(
-  settings: ListenerConfig,
+  settings: Settings,
   name:
     | 'sasl.oauthbearer.client.credentials.client.id'
     | 'sasl.oauthbearer.client.credentials.client.secret',

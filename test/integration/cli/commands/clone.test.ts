@@ -15,6 +15,7 @@ import { runCommand } from '../../../../src/cli/run.js'
 import { type RunningBroker, startBroker, startCluster } from '../../../../src/index.js'
 import { RemoteLevels } from '../../../../src/schema-registry/remote-levels.js'
 import { RemoteSchemas } from '../../../../src/schema-registry/remote-schemas.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import { clientOf, producerOf } from '../../../support/clients/kafkajs.js'
 import { evolvedSchema, HISTORY_PARTITIONS, writeHistory } from '../../../support/clone-history.js'
 import { commandLine } from '../../../support/command-line.js'
@@ -142,7 +143,7 @@ t.test('the range starts at the groups, and a compacted topic is whole', async (
     [0, 0],
     [0, 1],
   ])
-  t.match(await copy.group('audit').offsets(), [{ topic: 'shop.orders', offset: 280 }])
+  assertMatch(t, await copy.group('audit').offsets(), [{ topic: 'shop.orders', offset: 280 }])
   t.match((await on(t, copy, 'topics', 'describe', 'shop.orders')).configs, {
     'retention.ms': '-1',
     'message.timestamp.type': 'LogAppendTime',
@@ -200,7 +201,7 @@ t.test("a new producer is not mistaken for one of the source's", async (t) => {
     seed: (await clone(t, source, '--topics', 'orders')).directory,
   })
   await send(copy, 'new')
-  t.match(await read(t, copy, 'orders', 'read_committed'), [/cloned/, /new/])
+  assertMatch(t, await read(t, copy, 'orders', 'read_committed'), [/cloned/, /new/])
 })
 
 t.test('schemas keep their ids, versions, references and levels', async (t) => {
@@ -296,7 +297,7 @@ async function checkStored(t: Test, brokers: Brokers & Pick<RunningBroker, 'grou
     records.map(({ offset }) => offset - shift),
     [2, 3, 7],
   )
-  t.match(await brokers.group('billing').offsets(), [
+  assertMatch(t, await brokers.group('billing').offsets(), [
     { topic: 'shop.orders', partition: 0, offset: 2 + shift, metadata: 'note' },
   ])
 }
