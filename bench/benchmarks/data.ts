@@ -9,6 +9,7 @@ import { createTopic, deleteTopic } from '../support/load/requests.js'
 import { firstPartitions, trackEndOffsets } from '../support/load/verify.js'
 import type { Figures } from '../support/report.js'
 import { outputOf, requireLines, run, time } from '../support/shell.js'
+import { CLONE_ROW, measureClone } from './data-clone.js'
 import { KCAT_READ_OPTIONS, KcatTasks } from './data-kcat.js'
 
 const EVENTS = 1_000_000
@@ -96,7 +97,11 @@ async function measureSamsa(setup: Setup): Promise<Figures> {
     search: await timeMatch(() => searchInConsole(consolePort)),
   }
   requireLines(readFileSync(path('export.jsonl'), 'utf8'), count)
-  return { ...(await setup.tasks.measure('samsa')), ...figuresOf(seconds) }
+  const clone = await measureClone(
+    { ...setup, samsa: (...args) => runSamsa(setup, ...args) },
+    TOPIC,
+  )
+  return { ...(await setup.tasks.measure('samsa')), ...figuresOf(seconds), ...clone }
 }
 
 function writeFiles({ count, path }: Files): void {
@@ -134,7 +139,7 @@ async function measurePeers(setup: Setup): Promise<Figures> {
     filter,
     search: filter,
   })
-  return { ...(await setup.tasks.measure('kcat')), ...figures }
+  return { ...(await setup.tasks.measure('kcat')), ...figures, [CLONE_ROW]: exported }
 }
 
 /** Requests pages from the newest record to the oldest, as the console does. Returns a line per match. */

@@ -87,6 +87,20 @@ The tests run each client unmodified. \`npm test -- PART\` runs the tests of one
 | --- | --- | --- | --- |
 ${rows.join('\n')}
 
+## Commands on other clusters
+
+The commands for any Kafka cluster, including \`samsa clone\`, are tested against these systems:
+
+| system | tested against | limits |
+| --- | --- | --- |
+| Apache Kafka 4.4 | The real system | |
+| Apache Kafka 3.9 with ZooKeeper | The real system, through each of two brokers | |
+| Apache Kafka 2.8 | samsa with \`--as-version 2.8\` | |
+| Redpanda before 25.3 | samsa with the API versions of Kafka 2.8, lowered further to resemble Redpanda's | |
+| Azure Event Hubs | samsa with about the API versions of Kafka 1.0, which clients report for it | The log end offset is unknown. A new topic needs \`--partitions\` and \`--replicas\`. samsa cannot change configs. |
+| Amazon MSK IAM | samsa's own IAM listener | Credentials come only from environment variables. |
+| OAuth client credentials | A local token endpoint | |
+
 ## Other tools
 
 These UIs and exporters were tested with one and three brokers. The listed limits also occur with Apache Kafka.
