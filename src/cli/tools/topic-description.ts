@@ -1,6 +1,8 @@
 import { ConfigSource, describeConfigs } from '../../admin/configs.js'
+import { ifSupported } from '../../admin/if-supported.js'
 import { listReassignments, type Reassignment } from '../../admin/reassignments.js'
 import type { ClusterClient } from '../../client/cluster-client.js'
+import { fetchMetadata } from '../../client/metadata.js'
 import type { RequestClient } from '../../client/node-client.js'
 import { ConfigResourceType } from '../../metadata/config/resource.js'
 import { ErrorCode, KafkaError, requireNone } from '../../protocol/errors.js'
@@ -83,8 +85,22 @@ export async function describeTopics(
   }
 }
 
-/** Requests all pages of a topic's partitions. */
+/** Like Kafka's admin client, falls back to Metadata, which has no eligible leader replicas. */
 async function describePartitions(client: RequestClient, name: string, limit: number) {
+  const described = await ifSupported(describePages(client, name, limit))
+  if (described !== undefined) return described
+  const { errorCode, topicId, partitions } = (await fetchMetadata({ client }, [name])).topics[0]!
+  requireNone(errorCode)
+  const all = partitions.map((each) => ({
+    ...each,
+    eligibleLeaderReplicas: null,
+    lastKnownElr: null,
+  }))
+  return { topicId, partitions: all.sort((a, b) => a.partitionIndex - b.partitionIndex) }
+}
+
+/** Requests all pages of a topic's partitions. */
+async function describePages(client: RequestClient, name: string, limit: number) {
   const partitions: Partition[] = []
   let cursor: DescribeTopicPartitionsResponse['nextCursor'] = null
   for (;;) {
@@ -107,7 +123,8 @@ async function visibleReassignments(
   client: RequestClient,
 ): Promise<ReadonlyMap<string, Reassignment>> {
   try {
-    return new Map((await listReassignments({ client })).map((each) => [partitionName(each), each]))
+    const all = (await ifSupported(listReassignments({ client }))) ?? []
+    return new Map(all.map((each) => [partitionName(each), each]))
   } catch (error) {
     if (error instanceof KafkaError && error.code === ErrorCode.CLUSTER_AUTHORIZATION_FAILED)
       return new Map()
