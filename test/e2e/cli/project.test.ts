@@ -4,7 +4,10 @@ import { isDeepStrictEqual } from 'node:util'
 import t, { type Test } from 'tap'
 import { parse } from 'yaml'
 import { startBroker } from '../../../src/index.js'
+import { framed } from '../../../src/schema-registry/decoding/framing.js'
+import { RemoteLevels } from '../../../src/schema-registry/remote-levels.js'
 import { RemoteSchemas } from '../../../src/schema-registry/remote-schemas.js'
+import { evolvedSchema } from '../../support/clone-history.js'
 import { directoryWith, writeFiles } from '../../support/files.js'
 import { freePort } from '../../support/ports.js'
 import { Samsa, samsa } from '../../support/samsa-command.js'
@@ -178,6 +181,45 @@ t.test(
     const used = directoryWith(t, { 'schemas/shop.b-key.avsc': 'mine' })
     t.match(await samsa(t, used, ...args), { exitCode: 1, stderr: /b-key.avsc already exists/ })
     t.equal(readdirSync(used, { recursive: true }).length, 2)
+  },
+)
+
+t.test(
+  'after samsa init --from, an import keeps the ids, the versions and the level',
+  async (t) => {
+    const versions = [1, 2].map((n) => ({ schema: evolvedSchema(n), id: 10 * n }))
+    await using source = await startBroker({
+      schemaRegistry: true,
+      seed: {
+        topics: { users: {} },
+        schemas: { 'users-value': { compatibility: 'FULL', versions } },
+      },
+    })
+    await source.topic('users').produce({ value: framed(10, Buffer.of(2)) })
+    await source.topic('users').produce({ value: framed(20, Buffer.of(2, 4)) })
+    const directory = directoryWith(t, {})
+    const from = [
+      '--from',
+      source.bootstrapServers,
+      '--schema-registry',
+      source.schemaRegistry!.url,
+    ]
+    await samsa(t, directory, 'init', ...from)
+    await samsa(t, directory, 'export', 'users', 'u.jsonl', '-b', source.bootstrapServers)
+    await using copy = await startBroker({ project: join(directory, FILE) })
+    const imported = await samsa(
+      t,
+      directory,
+      'import',
+      'users',
+      'u.jsonl',
+      '-b',
+      copy.bootstrapServers,
+    )
+    t.match(imported, { exitCode: 0, stdout: /imported 2/ })
+    const { url } = copy.schemaRegistry!
+    t.match(await new RemoteSchemas(url).version('users-value', 'latest'), { id: 20, version: 2 })
+    t.match(await new RemoteLevels(url).config('users-value'), { compatibilityLevel: 'FULL' })
   },
 )
 

@@ -12,7 +12,9 @@ import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import { parseCommandLine } from '../../../../src/cli/program.js'
 import { runCommand } from '../../../../src/cli/run.js'
+import { systemClock } from '../../../../src/env/time/clock.js'
 import { type RunningBroker, startBroker, startCluster } from '../../../../src/index.js'
+import { buildBatch } from '../../../../src/protocol/records/index.js'
 import { RemoteLevels } from '../../../../src/schema-registry/remote-levels.js'
 import { RemoteSchemas } from '../../../../src/schema-registry/remote-schemas.js'
 import { assertMatch } from '../../../support/assert-match.js'
@@ -186,6 +188,37 @@ t.test('a clone or a snapshot ends before an open transaction, and leaves none o
     t.match(await read(t, copy, 'orders', 'read_committed'), { length: 1, 0: /committed/ })
     t.strictSame(rangeOf(copy, 'orders'), [[0, 4]])
   }
+})
+
+t.test('a range can start and end in a gap, and a batch can exceed a read', async (t) => {
+  await using source = await startBroker({ seed: { topics: { orders: { records: numbered(1) } } } })
+  const snapshot = await source.snapshot()
+  const values = { 10: 'a', 20: 'b'.repeat(2_500_000), 21: 'c', 30: 'd' }
+  const slices = Object.entries(values).map(([offset, value]) =>
+    buildBatch({
+      baseOffset: Number(offset),
+      timestamp: 1,
+      records: [{ value: Buffer.from(value) }],
+    }),
+  )
+  const partitions = [{ partition: 0, logStartOffset: 0, endOffset: 31, slices }]
+  await source.restore({ ...snapshot, topics: [{ ...snapshot.topics[0]!, partitions }] } as never)
+  const { directory } = await clone(t, source, '--topics', 'orders', '--from', '5', '--until', '25')
+  await using copy = await startBroker({ seed: directory })
+  const offsets = async () => (await copy.topic('orders').records()).map(({ offset }) => offset)
+  t.strictSame(rangeOf(copy, 'orders'), [[5, 25]])
+  t.strictSame(await offsets(), [10, 20, 21])
+  await copy.topic('orders').produce('later')
+  await copy.reset({ keepTopics: true })
+  t.strictSame(await offsets(), [31, 41, 42])
+  t.strictSame(rangeOf(copy, 'orders'), [[26, 46]])
+
+  // The first batch is tiny, so only the copy itself finds the size.
+  const small = clone(t, source, '--topics', 'orders', '--max-size', '1MB')
+  await t.rejects(small, /would have at least 2.5 MB/)
+  const startMs = systemClock.monotonicMs()
+  await clone(t, source, '--topics', 'orders', '--max-rate', '10MB')
+  t.ok(systemClock.monotonicMs() - startMs >= 240, 'the rate limit delays the copy')
 })
 
 t.test("a new producer is not mistaken for one of the source's", async (t) => {
