@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto'
 import {
   ALL,
   type Axis,
@@ -72,6 +73,7 @@ const recordCases = [
   command('produce', 'empty < events.jsonl', ONE_TOPIC, CHANGES),
   command('resend', 'events --to empty', ONE_TOPIC, CHANGES),
   command('export', 'events', ONE_TOPIC),
+  command('clone', () => `clone-${randomUUID()} --topics events`, ONE_TOPIC),
   variant('import', 'empty events.jsonl --key-field id', ONE_TOPIC, CHANGES),
   variant('import', 'empty events.csv', RECORDS, CHANGES),
   variant('import', 'empty events.jsonl --value-subject event', RECORDS, CHANGES),
