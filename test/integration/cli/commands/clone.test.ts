@@ -14,7 +14,7 @@ import { parseCommandLine } from '../../../../src/cli/program.js'
 import { runCommand } from '../../../../src/cli/run.js'
 import { systemClock } from '../../../../src/env/time/clock.js'
 import { type RunningBroker, startBroker, startCluster } from '../../../../src/index.js'
-import { buildBatch } from '../../../../src/protocol/records/index.js'
+import { batchesOf, buildBatch, recordsOf } from '../../../../src/protocol/records/index.js'
 import { RemoteLevels } from '../../../../src/schema-registry/remote-levels.js'
 import { RemoteSchemas } from '../../../../src/schema-registry/remote-schemas.js'
 import { assertMatch } from '../../../support/assert-match.js'
@@ -161,6 +161,9 @@ t.test('the range starts at the groups, and a compacted topic is whole', async (
   }
   t.strictSame(await ranges(), [280, 300, 0])
   t.strictSame(await ranges('-n', '5'), [280, 285, 0])
+  const short = await clone(t, source, '--groups', 'audit', '-n', '5')
+  const file = readFileSync(join(short.directory, 'shop.orders-0.log'))
+  t.equal([...batchesOf(file)].flatMap((at) => [...recordsOf(file, at)]).at(-1)!.offset, 284)
   t.strictSame(await ranges('--last', '50'), [250, 300, 0])
   t.strictSame(await ranges('--last', '5'), [295, 300, 1], 'the offset is outside')
   t.strictSame(await ranges('--from', '1h ago'), [0, 300, 0])
@@ -219,6 +222,14 @@ t.test('a range can start and end in a gap, and a batch can exceed a read', asyn
   const startMs = systemClock.monotonicMs()
   await clone(t, source, '--topics', 'orders', '--max-rate', '10MB')
   t.ok(systemClock.monotonicMs() - startMs >= 240, 'the rate limit delays the copy')
+
+  slices[0]![slices[0]!.length - 2] = 0
+  await source.restore({ ...snapshot, topics: [{ ...snapshot.topics[0]!, partitions }] } as never)
+  await t.rejects(
+    clone(t, source, '--topics', 'orders'),
+    /offset 10 of orders-0 does not match its CRC/,
+  )
+  await t.resolves(clone(t, source, '--topics', 'orders', '--from', '11'))
 })
 
 t.test("a new producer is not mistaken for one of the source's", async (t) => {
@@ -370,6 +381,20 @@ t.test('a restart keeps a loaded clone, and a reset returns to it', async (t) =>
     await broker.reset()
     await checkStored(t, broker)
   }
+})
+
+t.test("a restart keeps a group's progress, and refuses a partial load", async (t) => {
+  const options = { directory: temporaryDirectory(t), seed: STORED }
+  const first = await startBroker(options)
+  await first.group('billing').commit({ 'shop.orders': { 0: 7 } })
+  const { directory: part } = await clone(t, first, '--topics', 'shop.orders', '--until', '5')
+  await first.close()
+  await using second = await startBroker(options)
+  assertMatch(t, await second.group('billing').offsets(), [{ offset: 7 }])
+  const directory = temporaryDirectory(t)
+  await (await startBroker({ directory, seed: part })).close()
+  const longer = startBroker({ directory, seed: STORED }).then((broker) => broker.close())
+  await t.rejects(longer, /has had other records/)
 })
 
 t.test('a broker with other records refuses a clone', async (t) => {
