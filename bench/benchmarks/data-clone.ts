@@ -21,7 +21,7 @@ export async function measureClone(
   topic: string,
 ): Promise<Figures> {
   // A baseline can be older than the command.
-  if (!(await samsa('--help')).includes('clone')) return {}
+  if (!(await samsa('clone', '--help').catch(() => '')).includes('samsa clone')) return {}
   const directory = path('clone')
   const timeStart = async (...options: string[]): Promise<number> => {
     const startMs = performance.now()
