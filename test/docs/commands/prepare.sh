@@ -212,7 +212,7 @@ prepare_brokers() {
     'samsa clock'*) test_broker --clock virtual ;;
     'samsa '@(wait|faults|journal|seed|reset|snapshot|health|metrics|advertise|restart)*) test_broker ;;
     'samsa groups '@(records|expire-locks)*) test_broker ;;
-    'samsa '@(records|produce)*@(localhost:8081|-subject\ orders)* | 'samsa schemas '@(versions|show|check)\ orders*) use registry_broker ;;
+    'samsa '@(records|produce|clone)*@(localhost:8081|-subject\ orders)* | 'samsa schemas '@(versions|show|check)\ orders*) use registry_broker ;;
     'samsa tap'*) reset; use broker ;;
     samsa* | kafka-*) if [[ $command == *localhost:9192* ]]; then use broker --port 9192; else any_broker; fi ;;
   esac
