@@ -9,6 +9,7 @@ import { createTopic, deleteTopic } from '../support/load/requests.js'
 import { firstPartitions, trackEndOffsets } from '../support/load/verify.js'
 import type { Figures } from '../support/report.js'
 import { outputOf, requireLines, run, time } from '../support/shell.js'
+import { CLONE_ROW, measureClone } from './data-clone.js'
 import { KCAT_READ_OPTIONS, KcatTasks } from './data-kcat.js'
 import { measureSchemaTasks, prepareSchemaTopics } from './data-schemas.js'
 
@@ -98,10 +99,15 @@ async function measureSamsa(setup: Setup): Promise<Figures> {
     search: await timeMatch(() => searchInConsole(consolePort)),
   }
   requireLines(readFileSync(path('export.jsonl'), 'utf8'), count)
+  const clone = await measureClone(
+    { ...setup, samsa: (...args) => runSamsa(setup, ...args) },
+    TOPIC,
+  )
   return {
     ...(await setup.tasks.measure('samsa')),
     ...figuresOf(seconds),
     ...(await measureSchemaTasks(setup.tasks, 'samsa')),
+    ...clone,
   }
 }
 
@@ -144,6 +150,7 @@ async function measurePeers(setup: Setup): Promise<Figures> {
     ...(await setup.tasks.measure('kcat')),
     ...figures,
     ...(await measureSchemaTasks(setup.tasks, 'peer')),
+    [CLONE_ROW]: exported,
   }
 }
 

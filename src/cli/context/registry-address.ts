@@ -7,7 +7,7 @@ export const LOGIN_PROPERTIES = ['basic.auth.user.info', 'schema.registry.basic.
 const OTHER_LOGIN = /^(schema\.registry\.)?(bearer\.auth\.|basic\.auth\.credentials\.source$)/
 
 /** @throws UsageError, which never quotes the text, because it may contain a password */
-export function registryUrl(text: string, option = '--schema-registry'): string {
+function registryUrl(text: string, option = '--schema-registry'): string {
   const complete = text.includes('://')
     ? text
     : `http://${/^\d+$/.test(text) ? '127.0.0.1:' : ''}${text}`
@@ -33,9 +33,10 @@ export function registryUrl(text: string, option = '--schema-registry'): string 
  * @throws UsageError
  */
 export function remoteRegistry(
-  properties: ClientProperties,
+  given: ClientProperties | undefined,
   option: string | undefined,
 ): RemoteSchemas | undefined {
+  const properties: ClientProperties = given ?? new Map()
   const listed = properties.get(URL_PROPERTY)?.split(',')[0]?.trim()
   const own = listed ? new URL(registryUrl(listed, URL_PROPERTY)) : undefined
   const url = option === undefined ? own : new URL(registryUrl(option))

@@ -17,7 +17,6 @@ import type { Registry } from '../../schema-registry/review.js'
 import { textOf } from '../../util/text.js'
 import type { Value } from '../parsing/options.js'
 import type { CommandContext } from './command.js'
-import { readClientConfig } from './command-config.js'
 import { remoteRegistry } from './registry-address.js'
 
 /** The registry of `--schema-registry` or of `--command-config`, or else the `_schemas` topic. */
@@ -37,9 +36,7 @@ type StoreCall = CommandContext<{ 'schema-registry'?: Value }>
 
 /** The caller must close the store's `formats`. @throws UsageError for an invalid URL */
 export async function openSchemaStore(call: StoreCall): Promise<SchemaStore> {
-  const config = call.value('command-config')
-  const properties = config === undefined ? new Map<string, string>() : readClientConfig(config)
-  const remote = remoteRegistry(properties, call.value('schema-registry'))
+  const remote = remoteRegistry(call.commandConfig(), call.value('schema-registry'))
   if (remote !== undefined) {
     const exists = async (): Promise<void> => {}
     return {

@@ -1,3 +1,4 @@
+import { registerWithId } from '../../record-io/schemas/schema-copy.js'
 import type { SchemaRegistry } from '../../schema-registry/registry.js'
 import { RegistryError, unlessAbsent } from '../../schema-registry/registry-error.js'
 import {
@@ -26,7 +27,13 @@ export async function registerSubjects(
       await registry.updateConfig(subject, { compatibilityLevel: compatibility })
     }
     for (const [i, version] of versions.entries()) {
-      await atVersion(subject, i, () => registerReviewed(store, subject, schemaContent(version)))
+      const { id } = version
+      const content = schemaContent(version)
+      await atVersion(subject, i, () =>
+        id === undefined
+          ? registerReviewed(store, subject, content)
+          : registerWithId(registry, subject, { ...version, ...content, id }),
+      )
     }
   }
 }
@@ -35,6 +42,8 @@ export async function registerSubjects(
 async function checkHistories(registry: SchemaRegistry, subjects: SubjectSeeds): Promise<void> {
   const planned = new PlannedSubjects(registry, subjects)
   for (const [subject, { compatibility, versions = [] }] of Object.entries(subjects)) {
+    // A copied history is registered as it is.
+    if (versions.some(({ id }) => id !== undefined)) continue
     if (versions.length < 2 || (await unlessAbsent(registry.versions(subject)))) continue
     const config = await registry.config(subject, { defaultToGlobal: true })
     const level = compatibility ?? config.compatibilityLevel ?? DEFAULT_LEVEL

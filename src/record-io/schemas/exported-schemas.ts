@@ -6,7 +6,7 @@ import {
   type SubjectSchema,
 } from '../../schema-registry/model.js'
 import type { SchemaRegistry } from '../../schema-registry/registry.js'
-import { RegistryError } from '../../schema-registry/registry-error.js'
+import { unlessAbsent } from '../../schema-registry/registry-error.js'
 import { referredSubject } from '../../schema-registry/state/subject-name.js'
 import { objectAt, requireInteger } from '../values/record-seed.js'
 import type { RecordContent } from '../write/packed-records.js'
@@ -204,13 +204,3 @@ export const versionKey = ({
   subject,
   version,
 }: Pick<SchemaReference, 'subject' | 'version'>): string => `${version} ${subject}`
-
-/** Resolves to undefined if the registry reports that the object does not exist. */
-export async function unlessAbsent<T>(lookup: Promise<T>): Promise<T | undefined> {
-  try {
-    return await lookup
-  } catch (error) {
-    if (error instanceof RegistryError && error.status === 404) return undefined
-    throw error
-  }
-}

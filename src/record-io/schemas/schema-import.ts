@@ -2,11 +2,14 @@ import { withSchemaIds } from '../../schema-registry/decoding/framing.js'
 import type { SchemaSource } from '../../schema-registry/format.js'
 import type { Formats } from '../../schema-registry/formats.js'
 import type { SchemaContent, SchemaReference, SubjectSchema } from '../../schema-registry/model.js'
+import { fetchSource } from '../../schema-registry/references.js'
 import type { SchemaRegistry } from '../../schema-registry/registry.js'
+import { unlessAbsent } from '../../schema-registry/registry-error.js'
 import type { RemoteSchemas } from '../../schema-registry/remote-schemas.js'
 import { referredSubject } from '../../schema-registry/state/subject-name.js'
 import type { RecordSource, SourceRecord } from '../read/record-source.js'
-import { type ExportedSchema, unlessAbsent, versionKey } from './exported-schemas.js'
+import { type ExportedSchema, versionKey } from './exported-schemas.js'
+import { registerWithId } from './schema-copy.js'
 import {
   type PrefixGroup,
   prefixGroups,
@@ -171,23 +174,14 @@ export class SchemaImport {
   }
 
   /** Resolves references in the export, or else in the registry. */
-  async #source(root: ExportedSchema): Promise<SchemaSource> {
-    const references: { name: string; schema: string }[] = []
-    const seen = new Set<string>()
-    const collect = async (from: ExportedSchema): Promise<void> => {
-      for (const reference of from.references) {
-        const { name, subject, version } = reference
-        if (seen.has(name)) continue
-        seen.add(name)
-        const found =
-          this.#schemas.get(referenceKey(from, reference)) ??
-          (await this.target.schemas.version(subject, version))
-        await collect(found)
-        references.push({ name, schema: found.schema })
-      }
-    }
-    await collect(root)
-    return { schema: root.schema, references }
+  #source(root: ExportedSchema): Promise<SchemaSource> {
+    return fetchSource(
+      root.subject,
+      root,
+      (reference) =>
+        this.#schemas.get(versionKey(reference)) ??
+        this.target.schemas.version(reference.subject, reference.version),
+    )
   }
 }
 
@@ -220,11 +214,5 @@ async function registerOne(
   const isTaken = holder !== undefined && holder.guid !== guid
   const hasVersion = await unlessAbsent(registry.version(subject, version, { deleted: true }))
   if (isTaken || hasVersion) return registry.register(subject, content)
-  const mode = await unlessAbsent(registry.mode(subject))
-  await registry.setMode(subject, 'IMPORT', { force: true })
-  try {
-    return await registry.register(subject, { ...content, id, version })
-  } finally {
-    await (mode === undefined ? registry.deleteMode(subject) : registry.setMode(subject, mode))
-  }
+  return registerWithId(registry, subject, { ...content, id, version })
 }

@@ -1,23 +1,19 @@
 import yaml from 'yaml'
 import { applyInOrder } from '../../../admin/changes.js'
 import { namedPathType, writeNewFile } from '../../../env/disk/host-files.js'
-import { silentLogger } from '../../../env/logger.js'
-import { systemClocks } from '../../../env/time/clock.js'
 import { loadProject } from '../../../harness/project/project-file.js'
 import { PROJECT_SCHEMA } from '../../../harness/project/project-schema.js'
 import { memoryStorage } from '../../../harness/seed/seed-storage.js'
-import { SchemaRegistry } from '../../../schema-registry/registry.js'
-import { RemoteSchemas } from '../../../schema-registry/remote-schemas.js'
 import { counted } from '../../../util/format.js'
 import type { CommandOutput } from '../../context/command.js'
 import { LazyConnections } from '../../context/connections.js'
-import { registryUrl } from '../../context/registry-address.js'
+import { remoteRegistry } from '../../context/registry-address.js'
 import { findProjectFile, PROJECT_FILE } from '../../discovery/project-discovery.js'
 import { UsageError } from '../../parsing/usage.js'
 import { startTrial } from '../../start/trial-start.js'
 import { escapeControls } from '../../terminal/terminal.js'
-import { type CopiedSchemas, copySchemas, type SubjectSelection } from './copy-schemas.js'
-import { type CopiedTopics, copyTopics } from './copy-topics.js'
+import { type CopiedSchemas, copySchemas } from './copy-schemas.js'
+import { type CopiedTopics, copyTopics, topicPattern } from './copy-topics.js'
 import type { InitCall } from './options.js'
 
 const INSTALLED_SCHEMA = 'node_modules/samsa/docs/samsa.schema.json'
@@ -110,9 +106,12 @@ function requireAbsent(path: string): void {
 }
 
 async function copyCluster(call: InitCall): Promise<Draft> {
-  const url = call.value('schema-registry')
-  const registry = url === undefined ? undefined : new RemoteSchemas(registryUrl(url))
-  const { topics, ...source } = await readTopics(call)
+  const connections = new LazyConnections(
+    (name) => call.value(name === 'bootstrap' ? 'from' : name),
+    call.environment,
+  )
+  const registry = remoteRegistry(connections.commandConfig(), call.value('schema-registry'))
+  const { topics, ...source } = await readTopics(call, connections, registry !== undefined)
   const { [RETENTION]: retention = '-1', ...config } = source.config
   const notes = [...source.notes]
   if (retention !== '-1')
@@ -121,7 +120,7 @@ async function copyCluster(call: InitCall): Promise<Draft> {
   if (registry === undefined) {
     return { body: yaml.stringify({ config, seed: { topics } }), files: new Map(), summary, notes }
   }
-  const copied = await readSchemas(registry, {
+  const copied = await copySchemas(registry, {
     topics: [...topics.keys()],
     isFiltered: call.isGiven('topics'),
   })
@@ -136,24 +135,6 @@ async function copyCluster(call: InitCall): Promise<Draft> {
     files: copied.files,
     summary: `${summary} and ${counted(copied.subjects.size, 'subject')}`,
     notes: [...notes, ...copied.notes],
-  }
-}
-
-async function readSchemas(
-  source: RemoteSchemas,
-  selection: SubjectSelection,
-): Promise<CopiedSchemas> {
-  const broker = await startTrial({})
-  const trial = new SchemaRegistry({
-    brokers: () => broker.parts.usable,
-    clocks: systemClocks,
-    logger: silentLogger,
-  })
-  try {
-    return await copySchemas(source, trial, selection)
-  } finally {
-    await trial.close()
-    await broker.close()
   }
 }
 
@@ -173,31 +154,22 @@ function schemaSections({
   return sections
 }
 
-async function readTopics({ isGiven, value, environment }: InitCall): Promise<CopiedTopics> {
+async function readTopics(
+  { isGiven, value }: InitCall,
+  source: LazyConnections,
+  hasRegistry: boolean,
+): Promise<CopiedTopics> {
   const pattern = topicPattern(value('topics') ?? '.*')
-  const source = new LazyConnections(
-    (name) => value(name === 'bootstrap' ? 'from' : name),
-    environment,
-  )
   try {
-    const copied = await copyTopics(
-      (await source.kafka()).brokers,
-      pattern,
-      isGiven('schema-registry'),
-    )
+    const copied = await copyTopics((await source.kafka()).brokers, (name) => pattern.test(name), {
+      hasRegistry,
+      inheritsConfigs: true,
+    })
     if (copied.topics.size > 0 || !isGiven('topics')) return copied
     throw new Error(
       `--topics ${value('topics')} matches no topic. It is a regular expression for the whole name, such as 'shop.*'`,
     )
   } finally {
     await source.close()
-  }
-}
-
-function topicPattern(text: string): RegExp {
-  try {
-    return new RegExp(`^(?:${text})$`)
-  } catch {
-    throw new UsageError(`--topics ${text}: expected a regular expression, such as 'shop.*'`)
   }
 }
