@@ -136,6 +136,11 @@ export class TypeMismatches {
     return [...this.#first.values()]
   }
 
+  /** The sentences that report the values that were not compared. */
+  get notices(): readonly string[] {
+    return this.messages.map((message) => `${message}; such values match only !=`)
+  }
+
   /** @throws TypeError if a condition had only mismatches */
   check(): void {
     for (const [condition, message] of this.#first) {

@@ -66,3 +66,15 @@ function enter(values: readonly Json[], step: Step): readonly Json[] {
     return found === undefined ? [] : [found]
   })
 }
+
+/** Returns a path as it is, and quotes the name of a field that is no path, such as `Order ID`. */
+export function pathOrField(text: string): string {
+  try {
+    stepsOf(text)
+    return text
+  } catch (error) {
+    // A bracket or a quote shows that a path was intended.
+    if (!(error instanceof TypeError) || /[[\]"]/.test(text)) throw error
+    return `["${text.trim()}"]`
+  }
+}
