@@ -2,6 +2,7 @@ import { systemNetwork } from '../env/net/node-network.js'
 import { onStopSignal } from '../env/process/signals.js'
 import { systemRandom } from '../env/random.js'
 import { systemClock } from '../env/time/clock.js'
+import { parseInteger } from '../util/input-values.js'
 import { localControlOptions, projectControlOptions } from './commands/local/console.js'
 import type { CommandHost, Reports } from './context/command.js'
 import { type ClientProperties, isolationWarning } from './context/command-config.js'
@@ -9,7 +10,7 @@ import { LazyConnections } from './context/connections.js'
 import { TargetGuard } from './context/target-guard.js'
 import { writeLines } from './context/write-lines.js'
 import type { Environment } from './parsing/environment.js'
-import { isUnsignedInteger, UsageError } from './parsing/usage.js'
+import { parseUsage, UsageError } from './parsing/usage.js'
 import { type ClientInvocation, parseCommandLine } from './program.js'
 import { reportError } from './report-error.js'
 import { isClosedPipe } from './terminal/output-error.js'
@@ -123,7 +124,10 @@ async function runClientCommand(
     guard,
     checkConfig,
   )
-  const integer = (option: string, max?: number) => parseInteger(option, parsed.value(option), max)
+  const integer = (option: string, max = Number.MAX_SAFE_INTEGER): number | undefined => {
+    const text = parsed.value(option)
+    return text === undefined ? text : parseUsage(() => parseInteger(`--${option}`, text, { max }))
+  }
   try {
     const recordTimeMs = (): number => brokers.virtualMs ?? clock.now()
     const call = Object.assign(brokers, parsed, host, { integer, recordTimeMs })
@@ -141,15 +145,4 @@ async function runClientCommand(
   } finally {
     await brokers.close()
   }
-}
-
-function parseInteger(
-  option: string,
-  text: string | undefined,
-  max = Number.MAX_SAFE_INTEGER,
-): number | undefined {
-  if (text === undefined) return undefined
-  if (isUnsignedInteger(text) && Number(text) <= max) return Number(text)
-  const limit = Number(text) > max ? ` of at most ${max}` : ''
-  throw new UsageError(`--${option} ${text}: expected a non-negative integer${limit}`)
 }

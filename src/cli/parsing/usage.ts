@@ -1,6 +1,8 @@
 import { nearestName } from '../../metadata/config/nearest-name.js'
 import { withAdvice } from '../../util/error-message.js'
 
+export { isUnsignedInteger } from '../../util/input-values.js'
+
 /** Maximum edit distance of a suggestion. Two swapped letters count as two edits. */
 const MAX_EDITS = 2
 const MAX_EDITS_PER_CHARACTER = 0.5
@@ -34,9 +36,14 @@ export function withUsageErrors<T>(option: string, parse: () => T): T {
   }
 }
 
-/** Tests for an unsigned decimal integer that a `number` holds exactly. */
-export const isUnsignedInteger = (text: string): boolean =>
-  /^\d+$/.test(text) && Number.isSafeInteger(Number(text))
+/** Runs a parser whose errors name their option, and converts a TypeError into a UsageError. */
+export function parseUsage<T>(parse: () => T): T {
+  try {
+    return parse()
+  } catch (error) {
+    throw error instanceof TypeError ? new UsageError(error.message) : error
+  }
+}
 
 /** @throws UsageError unless the text has the form `key=value` */
 export function parseKeyValue(option: string, text: string): readonly [key: string, value: string] {

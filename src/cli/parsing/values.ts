@@ -1,25 +1,12 @@
 import { END, FIRST, type Position } from '../../admin/position.js'
-import { durationMs } from '../../harness/nodes/broker-clock.js'
-import type { Duration } from '../../harness/nodes/logical-clock.js'
-import { timestampMs } from '../../record-io/values/timestamp.js'
-import { parseAge } from '../../util/age.js'
-import { hasImpossibleDay } from '../../util/iso-8601.js'
-import { parseTimeOfDay, withLocalMidnight } from '../../util/time-of-day.js'
-import { isUnsignedInteger, UsageError } from './usage.js'
+import {
+  parsePosition as parseTypedPosition,
+  resemblesTimestamp,
+} from '../../record-io/values/position-text.js'
+import { durationMs } from '../../util/duration.js'
+import { parseUsage, UsageError } from './usage.js'
 
-const NAMED: ReadonlyMap<string, Position> = new Map(
-  Object.entries({
-    earliest: FIRST,
-    start: FIRST,
-    beginning: FIRST,
-    oldest: FIRST,
-    latest: END,
-    end: END,
-    newest: END,
-  }),
-)
-/** The start of an ISO 8601 date. */
-const DATE = /^\d{4}-/
+export { resemblesTimestamp }
 
 /**
  * Parses an offset, `earliest`, `latest`, a relative time (`1h ago`), a time of day, an ISO 8601 date or `@TIMESTAMP`.
@@ -27,22 +14,10 @@ const DATE = /^\d{4}-/
  * @throws UsageError
  */
 export function parsePosition(option: string, text: string, nowMs: number): Position {
-  const named = NAMED.get(text)
-  if (named !== undefined) return named
-  if (isUnsignedInteger(text)) return { offset: Number(text) }
-  const timeMs = parseTime(text.replace(/^s?@/, ''), text.startsWith('s@'), Math.floor(nowMs))
-  if (timeMs !== undefined) return { timeMs }
-  if (hasImpossibleDay(text.replace(/^@/, ''))) {
-    throw new UsageError(`--${option} ${text}: this date does not exist`)
-  }
-  const expected =
-    "an offset, earliest, latest, a relative time such as 90s or '1h ago', a time of day, an ISO 8601 date, or @ and a Unix timestamp"
-  throw new UsageError(`--${option} ${text}: expected ${expected}`)
+  const position = parseUsage(() => parseTypedPosition(`--${option}`, text, nowMs))
+  if (!('edge' in position)) return position
+  return position.edge === 'oldest' ? FIRST : END
 }
-
-/** Whether an offset could be a Unix timestamp: a current one in seconds, or one since 1973 in milliseconds. */
-export const resemblesTimestamp = (offset: number): boolean =>
-  /^(1\d{9}|\d{12,13})$/.test(`${offset}`)
 
 /**
  * rpk and the console read such a number as a time.
@@ -62,15 +37,6 @@ export function refuseTimestamp(
   )
 }
 
-/** @param isMilliseconds whether a ten-digit number means milliseconds too, instead of seconds */
-function parseTime(text: string, isMilliseconds: boolean, nowMs: number): number | undefined {
-  if (/^\d{10}$/.test(text) && !isMilliseconds) return Number(text) * 1000
-  if (/^\d{1,13}$/.test(text)) return Number(text)
-  if (DATE.test(text)) return timestampMs(withLocalMidnight(text))
-  const agoMs = parseAge(text.replace(/^-/, ''))
-  return agoMs === undefined ? parseTimeOfDay(text, nowMs) : nowMs - agoMs
-}
-
 /** Splits the values of a repeatable option at commas, and removes the spaces around those. */
 export const listOf = (values: readonly string[]): string[] =>
   values.flatMap((text) => text.split(/\s*,\s*/))
@@ -83,7 +49,7 @@ export const listOf = (values: readonly string[]): string[] =>
  */
 export function parseDuration(text: string, describeError: (text: string) => string): number {
   try {
-    return durationMs(text as Duration)
+    return durationMs(text)
   } catch {
     throw new UsageError(describeError(text))
   }

@@ -1,31 +1,13 @@
 import type { Disk } from '../../env/disk/disk.js'
 import { type Clock, type Clocks, systemClock, systemClocks } from '../../env/time/clock.js'
 import { VirtualClock } from '../../env/time/virtual-clock.js'
-import type { BrokerClock, Duration } from './logical-clock.js'
+import { durationMs } from '../../util/duration.js'
+import type { BrokerClock } from './logical-clock.js'
 
-const UNITS_MS: Readonly<Record<string, number>> = {
-  ms: 1,
-  s: 1000,
-  m: 60_000,
-  h: 3_600_000,
-  d: 86_400_000,
-}
+export { durationMs }
 
 /** A larger step could exceed the range of a Date. */
-const MAX_ADVANCE_MS = 36_525 * UNITS_MS.d!
-
-/** Converts a duration to whole milliseconds. @throws TypeError if it is invalid */
-export function durationMs(duration: Duration): number {
-  if (typeof duration === 'number') {
-    if (Number.isFinite(duration) && duration >= 0) return Math.round(duration)
-  } else {
-    const match = /^(\d+(?:\.\d+)?)(ms|s|m|h|d)$/.exec(duration)
-    if (match !== null) return Math.round(Number(match[1]) * UNITS_MS[match[2]!]!)
-  }
-  throw new TypeError(
-    `Invalid duration ${duration}: use a value such as 1500, '45s', '1.5h' or '7d'`,
-  )
-}
+const MAX_ADVANCE_MS = durationMs('36525d')
 
 /** Runs zero-delay timers without waiting for the clock to advance. */
 function immediateTimers(logical: Clock): Pick<Clock, 'after'> {

@@ -139,10 +139,10 @@ export class RecordSelector {
   }
 
   #reportProblems(): void {
-    const { messages, absentFields } = this.filters.mismatches
+    const { mismatches } = this.filters
     const notices = [
-      ...messages.map((message) => `${message}; such values match only !=`),
-      ...absentFields.map((path) => `no record tested has the field ${path}`),
+      ...mismatches.notices,
+      ...mismatches.absentFields.map((path) => `no record tested has the field ${path}`),
     ]
     for (const notice of notices) {
       if (!this.#reported.has(notice)) this.call.notify(notice)
