@@ -38,6 +38,8 @@ import { cappedVersions, cappingOf, type VersionCapping } from './version-cappin
  * brokers if it is undefined.
  */
 export interface FaultyBrokers extends BrokerKnowledge {
+  /** Returns the ids of the brokers that a fault can affect. */
+  nodeIds?(): readonly number[]
   /** Closes the listeners and all connections. */
   closePorts(broker: number | undefined): Promise<void>
   /** Reopens the listeners on the same ports, except on brokers that must stay down. */
@@ -154,7 +156,14 @@ export class FaultRegistry implements Faults, RequestInterceptor {
   }
 
   add(spec: FaultSpec, { until }: Pick<FaultOptions, 'until'> = {}): Fault {
-    const fault = this.#make(checkFaultSpec(spec))
+    const checked = checkFaultSpec(spec)
+    const nodeIds = this.#options.brokers.nodeIds?.()
+    if (checked.broker !== undefined && nodeIds?.includes(checked.broker) === false) {
+      throw new TypeError(
+        `Invalid fault: there is no broker ${checked.broker}. Use one of ${nodeIds.join(', ')}`,
+      )
+    }
+    const fault = this.#make(checked)
     if (until !== undefined) fault.until(until)
     return fault
   }

@@ -1,3 +1,4 @@
+import { isDecimal } from '../../util/input-values.js'
 import { faultKinds } from './check-spec.js'
 import type { FaultKind, FaultSpec } from './fault-spec.js'
 
@@ -71,7 +72,7 @@ function argumentOf(name: string, text: string): unknown {
   if (name === 'once') return text === 'true' ? true : text === 'false' ? false : text
   if (name === 'api' && text.includes(API_SEPARATOR)) return text.split(API_SEPARATOR)
   const isNumber = NUMBERS.has(name) || name === 'error'
-  return isNumber && /^-?\d+(\.\d+)?$/.test(text) ? Number(text) : text
+  return isNumber && isDecimal(text) ? Number(text) : text
 }
 
 function parseJson(text: string): FaultSpec {
