@@ -49,6 +49,8 @@ export class ServerFaults implements FaultyBrokers {
     this.logger.warn({ selector: 'group', clientId }, message)
   }
 
+  readonly nodeIds = (): readonly number[] => this.instrumented.nodes.map(({ nodeId }) => nodeId)
+
   readonly onPatternTimeout = (warning: string): void =>
     this.logger.warn({ selector: 'pattern' }, warning)
 

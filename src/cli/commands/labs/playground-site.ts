@@ -34,6 +34,8 @@ export async function serveSite(
 /** Writes the playground's files without replacing any. @returns the URL of its page */
 export async function writeSite(directory: string): Promise<string> {
   const [files, disk, path] = [playgroundFiles(), new NodeDisk(), absolutePath(directory)]
+  if (disk.stat(path)?.isDirectory === false)
+    throw new Error(`${path} is a file: --output needs a directory`)
   const existing = [...files.keys()].find((name) => disk.stat(`${path}/${name}`) !== undefined)
   if (existing !== undefined) {
     throw new Error(`${path}/${existing} already exists: remove it, or choose another directory`)
