@@ -47,8 +47,9 @@ async function deliveryClauses(
   const topics = [...groupBy(reads, ({ topic }) => topic)]
     .map(([topic, own]) => ({ topic, own, count: sumOf(own, ({ received }) => received) }))
     .sort((a, b) => Math.sign(a.count) - Math.sign(b.count) || a.topic.localeCompare(b.topic))
+  const isPartial = isIncomplete || run.hasUncertainReaders || reads.some(({ isSplit }) => isSplit)
   const received = (count: number): string =>
-    `received ${isIncomplete || run.hasUncertainReaders ? 'at least ' : ''}${counted(count, 'record')}`
+    `received ${isPartial ? 'at least ' : ''}${counted(count, 'record')}`
   const clauses: Clause[] = []
   for (const { topic, own, count } of topics.slice(0, MAX_TOPICS)) {
     const reasons = joinClauses(await topicClauses(own, client, context))
@@ -59,7 +60,7 @@ async function deliveryClauses(
     const names = listed(rest.map(({ topic }) => topic))
     clauses.push(`${received(sumOf(rest, ({ count }) => count))} from ${names}`)
   }
-  if (isIncomplete || run.hasUncertainReaders) return clauses
+  if (isPartial) return clauses
   return [...clauses, ...unfetchedClauses(client, context)]
 }
 

@@ -101,9 +101,14 @@ function unreadTopics({ topics, groups, history }: Evidence): readonly string[] 
     .sort()
 }
 
-/** Returns a clause about an unread topic with almost the same name, if there is one. */
-export function similarTopic(topic: string, { unreadTopics }: ActivityContext): string {
-  const similar = unreadTopics.slice(0, MAX_SIMILAR).find((name) => isMisspelling(topic, name))
+/** Returns a clause about a topic with records and almost the same name, if there is one. */
+export function similarTopic(topic: string, { unreadTopics, evidence }: ActivityContext): string {
+  const filled = [...evidence.topics]
+    .filter(([, partitions]) => partitions.some((each) => each.highWatermark > each.logStartOffset))
+    .map(([name]) => name)
+  const similar = [...new Set([...unreadTopics, ...filled])]
+    .slice(0, MAX_SIMILAR)
+    .find((name) => isMisspelling(topic, name))
   return similar === undefined ? '' : ` (the similar topic ${similar} has records)`
 }
 

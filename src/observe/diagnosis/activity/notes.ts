@@ -72,6 +72,7 @@ function* startedAtEnd(
 
 function hasSkippedAll(read: PartitionRead): boolean {
   const { startKind, received, outOfRangeOffset, groupOffset } = read
+  if (read.isSplit) return false
   if (received > 0 || outOfRangeOffset !== NEVER || (groupOffset?.fetched ?? NEVER) >= 0)
     return false
   const { from, to } = skippedRange(read)

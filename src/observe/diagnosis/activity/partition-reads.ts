@@ -1,5 +1,6 @@
 import { partitionName, type TopicPartition } from '../../../protocol/topic-partition.js'
 import { groupBy } from '../../../util/group-by.js'
+import type { ConnectionHistory } from '../../history/connection-history.js'
 import type { GroupOffset, ListedOffsets } from '../../history/lookup-history.js'
 import { NEVER } from '../../history/read-history.js'
 import type { HistoryView, Reader } from '../evidence/history-view.js'
@@ -25,6 +26,8 @@ export interface PartitionRead extends TopicPartition {
   readonly now: PartitionState | undefined
   /** The state that explains its last fetch: the current one, or that before it disconnected. */
   readonly seen: PartitionState | undefined
+  /** Whether its client id has also fetched the partition from another broker, as after a leader change, outside this run. */
+  readonly isSplit: boolean
 }
 
 export const sumOf = <T>(all: readonly T[], amount: (each: T) => number): number =>
@@ -66,10 +69,22 @@ export function partitionReads(
       aborted: sumOf(readers, ({ read }) => read.abortedRecords),
       groupOffset,
       now,
+      isSplit: history
+        .readersOf(first.read)
+        .some(({ connection }) => isOtherPart(connection, run, readers)),
       seen: now && !run.isConnected ? lastSeen(last, now) : now,
     }
   })
 }
+
+/** The evidence is per broker, so this connection may have continued or preceded the readers of a run. */
+const isOtherPart = (
+  connection: ConnectionHistory,
+  run: ClientRun,
+  own: readonly Reader[],
+): boolean =>
+  connection.clientId === run.first.clientId &&
+  own.every((reader) => reader.connection.broker !== connection.broker)
 
 function startKindOf(
   offset: number,

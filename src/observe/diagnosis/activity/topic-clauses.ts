@@ -43,6 +43,8 @@ export async function topicClauses(
   const known = reads.filter(({ now }) => now !== undefined)
   const missing = missingClause(reads, context)
   if (known.length === 0) return [missing]
+  // After a leader change, another broker can have the start or the end of its fetches.
+  if (known.some(({ isSplit }) => isSplit)) return [missing]
   const idle = idleRules(known, context)
   const has = client.run.isConnected ? 'has' : 'had'
   const started = known.filter(({ startOffset }) => startOffset !== NEVER)
@@ -221,7 +223,10 @@ async function remainderClauses(
   const isRevoked = (read: PartitionRead): boolean =>
     member !== undefined && member.assignments > 1 && !owned.has(partitionName(read))
   const revoked = all.filter(isRevoked)
-  const reads = all.filter((each) => !isRevoked(each))
+  // Its last fetch from a former leader does not show where it is now.
+  const hasMoved = ({ last, now }: PartitionRead): boolean =>
+    run.isConnected && last.connection.broker !== now!.leader
+  const reads = all.filter((each) => !isRevoked(each) && !hasMoved(each))
   const unread = await counter.count(reads.map(unreadRange))
   const later = await counter.count(
     reads.map((each) => rangeIn(each, each.seen!.highWatermark, each.now!.highWatermark)),

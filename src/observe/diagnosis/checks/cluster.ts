@@ -44,7 +44,10 @@ export function* offlinePartitions({ metadata, groups }: Evidence): Iterable<Sub
 
 /** Finds misspelled names that cause no error, because the broker has created the topic. */
 export function* misspelledTopics({ topics, groups, history }: Evidence): Iterable<SubjectFinding> {
-  const consumed = new Set(groups.flatMap(({ partitions }) => partitions.map(({ topic }) => topic)))
+  const running = groups.filter(({ members }) => members.length > 0)
+  const consumed = new Set(
+    running.flatMap(({ partitions }) => partitions.map(({ topic }) => topic)),
+  )
   const hasRecords = (topic: string): boolean =>
     topics.get(topic)!.some(({ highWatermark }) => highWatermark > 0)
   const isRead = (topic: string): boolean =>

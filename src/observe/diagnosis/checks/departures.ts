@@ -81,9 +81,27 @@ export async function* abandonedBatches(evidence: Evidence): AsyncIterable<Subje
     const minAgeMs = member.leftMs === undefined ? CLOSE_MS : 0
     if (ageMs < minAgeMs || ageMs > PROBLEM_MS || place.lag === 0) continue
     const reader = uncommittedRead(member, place, evidence)
-    if (reader === undefined) continue
+    if (reader === undefined || wasRewound(member, place, evidence)) continue
     yield about(groupSubject(place.group.groupId), await explainDeparture(place, reader, evidence))
   }
+}
+
+/** Whether the group's offset was reset or deleted after a member had committed a later one. */
+function wasRewound(
+  member: MemberHistory,
+  place: ConsumedPartition,
+  { history }: Evidence,
+): boolean {
+  // Without progress, its commits were rejected.
+  if (member.progressMs === NEVER) return false
+  return history.connections
+    .filter((each) => each === member.connection || each.memberIds.has(member.memberId))
+    .flatMap(({ lookups }) => [...(lookups.groups.get(member.groupId)?.offsets.values() ?? [])])
+    .some(
+      (each) =>
+        history.nameOf(each) === partitionName(place) &&
+        (each.committed ?? -1) > (place.committed ?? -1),
+    )
 }
 
 /** Returns the connection on which a former member received records after the committed offset. */

@@ -93,7 +93,9 @@ export function listFailures(evidence: Evidence): readonly ListedFailure[] {
 export function* failedRequests(evidence: Evidence): Iterable<SubjectFinding> {
   for (const failure of evidence.history.failures) {
     const { api, error, connection, lastMs } = failure
-    const isInjected = api !== undefined && evidence.hasFault?.(api) === true
+    const isInjected =
+      api !== undefined &&
+      evidence.hasFault?.(api, { clientId: connection.clientId, error }) === true
     const rule = isInjected ? 'failed-request' : ruleIn(failure, evidence)
     const isRecent =
       evidence.nowMs - lastMs < PROBLEM_MS || (api === 'Produce' && isOpen(connection))

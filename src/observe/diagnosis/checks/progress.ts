@@ -56,8 +56,9 @@ export function* idleMembers(evidence: Evidence): Iterable<SubjectFinding> {
       yield about(groupSubject(groupId), finding('not-fetching', text, links))
     }
     const uncommitted = placesWhere(
-      (reader) =>
+      (reader, place) =>
         !isPaused(reader, nowMs) &&
+        !isHeldBack(reader, place) &&
         reader.read.deliveredOffset >= 0 &&
         nowMs - reader.read.firstDeliveredMs >= STALL_MS,
     )
@@ -76,6 +77,12 @@ function describePosition(place: ConsumedPartition, evidence: Evidence): string 
   const offsets = currentReaders(place, evidence).map(({ read }) => read.fetchOffset)
   return `${partitionName(place)} (last fetch at offset ${Math.min(...offsets)})`
 }
+
+/** Whether a consumer has committed into its last delivery, and an open transaction withholds the rest. */
+const isHeldBack = ({ connection, read }: Reader, place: ConsumedPartition): boolean =>
+  connection.isReadCommitted &&
+  place.lastStableOffset < place.highWatermark &&
+  (place.committed ?? -1) >= read.deliveredOffset
 
 const isPaused = ({ connection, read }: Reader, nowMs: number): boolean =>
   nowMs - (read.isFetched ? connection.nextFetchMs : read.succeededMs) >= INACTIVE_MS

@@ -44,11 +44,17 @@ export interface EvidenceSource extends Partial<LocalEvidence> {
   readonly sinceMs?: number
   readonly capture?: CaptureWindow
   /** Returns whether an injected fault has fired for this API. */
-  readonly hasFault?: ((api: string) => boolean) | undefined
+  readonly hasFault?: HasFault | undefined
   readonly target?: CommandTarget | undefined
   /** By group id. */
   readonly lagHistories?: ReadonlyMap<string, LagHistory>
 }
+
+/** Tests whether an injected fault has affected an API, or with `failure`, has caused that error of that client. */
+export type HasFault = (
+  api: string,
+  failure?: { readonly clientId: string; readonly error: string | undefined },
+) => boolean
 
 /** The state of the cluster, which is fetched once for all checks. */
 export interface Evidence extends EvidenceSource {

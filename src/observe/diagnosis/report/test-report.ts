@@ -21,6 +21,7 @@ import { gatherEvidence } from '../evidence/evidence.js'
 import { earlyRebalances, REBALANCE_DELAY } from '../evidence/first-rebalance.js'
 import type { GroupDetail } from '../evidence/group-detail.js'
 import { hasUnknownLag, knownLag, partitionLag } from '../evidence/group-lag.js'
+import { entriesOf, isInjected } from '../evidence/injected.js'
 import { localEvidence } from '../evidence/local-group-state.js'
 import { haveSameNumbers } from '../evidence/spelling.js'
 import type { TopicReads } from '../evidence/topic-reads.js'
@@ -229,7 +230,7 @@ async function observe(source: ReportSource): Promise<Observation> {
     sinceMs,
     wallMs: clocks.logical.now(),
     nowMs: clocks.pacing.monotonicMs(),
-    hasFault: (api) => requests.some((each) => each.api === api && each.faults.length > 0),
+    hasFault: (api, failure) => entriesOf(requests, api, failure).some(isInjected),
   })
   return { evidence, diagnosis: await diagnose(evidence, await splitKeys(evidence)) }
 }
