@@ -1,4 +1,5 @@
 import { apiNamed } from '../../protocol/apis.js'
+import { ErrorCode } from '../../protocol/errors.js'
 import { nameMatcher } from '../../protocol/name-matcher.js'
 import type { Exchange } from './exchange.js'
 import { isRoutineExchange } from './retention.js'
@@ -19,6 +20,7 @@ export type NameOf = (topic: string) => string
 /** A term, which may contain quoted parts: `client:"my app"`. */
 const WORD = /(?:"[^"]*"|[^\s"])+/g
 const ANY = '*'
+const MAX_SUGGESTIONS = 3
 
 const criteria: Readonly<Record<string, (value: string, nameOf: NameOf) => Matcher>> = {
   api: (value) => {
@@ -39,16 +41,9 @@ const criteria: Readonly<Record<string, (value: string, nameOf: NameOf) => Match
     return ({ connection: { broker } }) => broker === id
   },
   error: (value) => {
-    const name = value.toUpperCase()
-    return (exchange) => {
-      if (value === ANY && exchange.refusal !== undefined) return true
-      const { errors } = exchange
-      if (value !== ANY) return (errors as readonly string[]).includes(name)
-      return (
-        errors.length > 0 ||
-        Object.values(exchange.malformed).some((each) => each?.severity === 'error')
-      )
-    }
+    if (value === ANY) return hasFailed
+    const names = value.split(',').map(errorOf)
+    return ({ errors }) => errors.some((name) => names.includes(name))
   },
   topic: (value, nameOf) => {
     const matchesName = matcherOf(value)
@@ -105,13 +100,33 @@ function apiOf(text: string): string {
   return api.name
 }
 
+function errorOf(text: string): string {
+  const name = text.toUpperCase()
+  if (Object.hasOwn(ErrorCode, name)) return name
+  const similar = Object.keys(ErrorCode).filter((each) => name !== '' && each.includes(name))
+  const advice =
+    similar.length > 0 ? `: did you mean ${similar.slice(0, MAX_SUGGESTIONS).join(' or ')}?` : ''
+  throw new FilterError(`unknown error "${text}"${advice}`)
+}
+
+const hasFailed = ({ refusal, errors, malformed, outcome }: Exchange): boolean =>
+  refusal !== undefined ||
+  errors.length > 0 ||
+  outcome === 'closed' ||
+  Object.values(malformed).some((each) => each?.severity === 'error')
+
 function numberOf(text: string): number {
   const number = Number(text)
   if (!Number.isFinite(number)) throw new FilterError(`"${text}" is not a number`)
   return number
 }
 
+/** Matches a pattern, a whole name, or one of the names in a comma-separated list. */
 function matcherOf(text: string): (name: string) => boolean {
+  if (!text.startsWith('/')) {
+    const names = new Set([text, ...text.split(',')])
+    return (name) => names.has(name)
+  }
   try {
     return nameMatcher(text)
   } catch (cause) {

@@ -3,7 +3,7 @@ const TTL = 64
 const TCP_HEADER_BYTES = 20
 const TCP_HEADER_WORDS = 5
 const WINDOW = 0xffff
-const Flag = { PUSH: 8, ACK: 16 } as const
+const Flag = { FIN: 1, PUSH: 8, ACK: 16 } as const
 
 /** One endpoint of a synthesized TCP connection. */
 export interface Endpoint {
@@ -14,7 +14,10 @@ export interface Endpoint {
   sequence: number
 }
 
-/** Builds a packet with IP and TCP headers, and advances `sequence` by the untruncated length. */
+/**
+ * Builds a packet with IP and TCP headers, and advances `sequence` by the untruncated length. A packet without
+ * data closes the connection.
+ */
 export function packetOf(from: Endpoint, to: Endpoint, payload: Buffer, length: number): Buffer {
   const tcp = Buffer.alloc(TCP_HEADER_BYTES + payload.length)
   tcp.writeUInt16BE(from.port, 0)
@@ -22,7 +25,7 @@ export function packetOf(from: Endpoint, to: Endpoint, payload: Buffer, length: 
   tcp.writeUInt32BE(from.sequence, 4)
   tcp.writeUInt32BE(to.sequence, 8)
   tcp[12] = TCP_HEADER_WORDS << 4
-  tcp[13] = Flag.PUSH | Flag.ACK
+  tcp[13] = (length === 0 ? Flag.FIN : Flag.PUSH) | Flag.ACK
   tcp.writeUInt16BE(WINDOW, 14)
   payload.copy(tcp, TCP_HEADER_BYTES)
   const tcpLength = TCP_HEADER_BYTES + length

@@ -14,7 +14,8 @@ interface TimedFrame {
   readonly atMs: number
   readonly connection: CapturedConnection
   readonly isRequest: boolean
-  readonly frame: Frame
+  /** Undefined for the end of the connection. */
+  readonly frame: Frame | undefined
   /** False for non-Kafka data, which has no size prefix. */
   readonly isSized: boolean
   readonly comment: string | undefined
@@ -55,6 +56,11 @@ function partsOf({
     isSized,
     comment: closed,
   }
+  if (rest.outcome === 'closed' && response === undefined) {
+    const closedMs = Math.max(atMs, rest.closedMs ?? atMs)
+    const end = { atMs: closedMs, isRequest: false, frame: undefined, comment: undefined }
+    return [requestFrame, { ...requestFrame, ...end }]
+  }
   if (response === undefined) return [requestFrame]
   const respondedMs = atMs + durationMs
   const responseFrame = {
@@ -72,6 +78,11 @@ function write(
   [from, to]: readonly [Endpoint, Endpoint],
   { atMs, frame, isSized, comment }: Pick<TimedFrame, 'atMs' | 'frame' | 'isSized' | 'comment'>,
 ): void {
+  if (frame === undefined) {
+    const packet = packetOf(from, to, Buffer.alloc(0), 0)
+    writer.packet(atMs, packet, packet.length, undefined)
+    return
+  }
   const size = Buffer.alloc(isSized ? SIZE_BYTES : 0)
   if (isSized) size.writeInt32BE(frame.length)
   const bytes = Buffer.concat([size, frame.bytes])
