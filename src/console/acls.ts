@@ -1,26 +1,21 @@
 import { type AclFilter, findAcls } from '../admin/access.js'
 import type { RequestClient } from '../client/node-client.js'
 import { type Route, route } from '../http/route.js'
+import { text } from '../http/schema.js'
 import { ErrorCode, KafkaError } from '../protocol/errors.js'
 import { aclCode, aclName } from '../security/acl/acl-codes.js'
+import { type AclRow, searchAcls } from './acl-search.js'
 import type { ConsoleContext } from './context.js'
-
-/** An ACL binding, with Kafka's enum names. */
-export interface AclRow {
-  readonly principal: string
-  readonly permission: string
-  readonly operation: string
-  readonly resourceType: string
-  readonly patternType: string
-  readonly resourceName: string
-  readonly host: string
-}
 
 export interface AclList {
   /** Whether the broker has an authorizer. */
   readonly isEnabled: boolean
+  /** Number of ACLs that match the search. {@link acls} may be truncated. */
+  readonly total: number
   readonly acls: readonly AclRow[]
 }
+
+const MAX_ACLS = 1000
 
 const EVERY_ACL: AclFilter = {
   resourceTypeFilter: aclCode('resourceType', 'ANY'),
@@ -36,12 +31,13 @@ export const aclRoutes = (): readonly Route<ConsoleContext>[] => [
   route({
     method: 'GET',
     path: '/acls',
-    handle: ({ context }) => listAcls(context.brokers().client),
+    query: { search: text() },
+    handle: ({ context, query }) => listAcls(context.brokers().client, query.search ?? ''),
   }),
 ]
 
-/** Lists all ACLs, sorted by principal and resource. @throws KafkaError */
-async function listAcls(client: RequestClient): Promise<AclList> {
+/** Lists the ACLs that apply to a search, sorted by principal and resource. @throws KafkaError */
+async function listAcls(client: RequestClient, search: string): Promise<AclList> {
   try {
     const resources = await findAcls(client, EVERY_ACL)
     const acls = resources.flatMap((resource) =>
@@ -55,10 +51,11 @@ async function listAcls(client: RequestClient): Promise<AclList> {
         host: acl.host,
       })),
     )
-    return { isEnabled: true, acls: acls.sort(byPrincipalAndResource) }
+    const found = searchAcls(acls, search).sort(byPrincipalAndResource)
+    return { isEnabled: true, total: found.length, acls: found.slice(0, MAX_ACLS) }
   } catch (error) {
     if (!(error instanceof KafkaError) || error.code !== ErrorCode.SECURITY_DISABLED) throw error
-    return { isEnabled: false, acls: [] }
+    return { isEnabled: false, total: 0, acls: [] }
   }
 }
 

@@ -3,6 +3,7 @@ import type { ShareRecordQuery, ShareRecordView } from '../admin/views.js'
 import type { Brokers } from '../client/brokers.js'
 import type { RequestClient } from '../client/node-client.js'
 import type { Logger } from '../env/logger.js'
+import type { HasFault } from '../observe/diagnosis/evidence/evidence.js'
 import type { LocalEvidence } from '../observe/diagnosis/evidence/local-group-state.js'
 import type { Journal } from '../observe/journal-entry.js'
 import type { SchemaRegistry } from '../schema-registry/registry.js'
@@ -31,7 +32,7 @@ export interface ConsoleContext {
   /** Whether the same server also serves the control API (faults, clock, resets). */
   readonly hasControls: boolean
   /** Returns whether an active fault has fired for this API. */
-  readonly hasFault?: (api: string) => boolean
+  readonly hasFault?: HasFault
   readonly clusterFaults?: () => readonly ClusterFault[]
   /** The nodes in this process. */
   readonly local?: LocalCluster

@@ -1,10 +1,12 @@
 import type { ConsoleFactory, ControlContext } from '../harness/control/context.js'
 import type { Fault } from '../harness/faults/faults.js'
 import type { BrokerNode } from '../harness/nodes/broker-node.js'
+import type { HasFault } from '../observe/diagnosis/evidence/evidence.js'
+import { entriesOf, isInjected } from '../observe/diagnosis/evidence/injected.js'
 import { localEvidence } from '../observe/diagnosis/evidence/local-group-state.js'
-import { ErrorCode, KafkaError } from '../protocol/errors.js'
+import { ErrorCode, errorName, KafkaError } from '../protocol/errors.js'
 import { sessionIn } from '../traffic/explain/story/session-in.js'
-import { clusterFaults, remoteFaults } from './cluster/faults.js'
+import { clusterFaults, injectedFaults, remoteFaults } from './cluster/faults.js'
 import type { ConsoleContext } from './context.js'
 import { LocalCluster } from './diagram/local-cluster.js'
 import type { NodeFiles } from './log-files/log-files.js'
@@ -31,8 +33,11 @@ function consoleContext(context: ControlContext): ConsoleContext {
     schemas: context.schemas,
     local,
     hasControls: true,
-    hasFault: (api) => context.broker.faults.active.some((each) => hasFired(each, api)),
-    clusterFaults: () => (clusterParts ? clusterFaults(clusterParts) : remoteFaults(local)),
+    hasFault: activeFaultTest(context),
+    clusterFaults: () => [
+      ...(clusterParts ? clusterFaults(clusterParts) : remoteFaults(local)),
+      ...injectedFaults(context.broker.faults.active),
+    ],
     metadataLog: () => {
       const servers = [
         ...(clusterParts?.controllers ?? []),
@@ -65,6 +70,24 @@ function consoleContext(context: ControlContext): ConsoleContext {
     logger: context.logger,
   }
 }
+
+const activeFaultTest =
+  ({ broker, journal }: ControlContext): HasFault =>
+  (api, failure) => {
+    const fired = broker.faults.active.filter((each) => hasFired(each, api))
+    if (fired.length === 0 || failure === undefined) return fired.length > 0
+    const last = entriesOf(journal?.entries() ?? [], api, failure).at(-1)
+    if (last !== undefined) return isInjected(last)
+    // The journal was off, so only the fault's own error can be its effect.
+    return fired.some(
+      ({ spec }) =>
+        failure.error === undefined ||
+        (spec.kind === 'error' && errorOf(spec.error) === failure.error),
+    )
+  }
+
+const errorOf = (error: string | number): string =>
+  typeof error === 'number' ? errorName(error) : error
 
 function hasFired({ hits, spec }: Fault, name: string): boolean {
   const api = 'api' in spec ? (spec.api ?? '*') : '*'

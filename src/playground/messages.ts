@@ -31,7 +31,7 @@ export type Command =
   | { readonly type: 'open'; readonly activity: Activity }
   | { readonly type: 'pause' | 'play' | 'step' }
   /** Starts the clock if it stopped only because a lab is between steps. */
-  | { readonly type: 'wake' }
+  | { readonly type: 'wake' | 'rest' }
   | { readonly type: 'speed'; readonly speed: Speed }
   | { readonly type: 'hidden'; readonly isHidden: boolean }
   | { readonly type: 'runStep'; readonly byRequest: boolean }

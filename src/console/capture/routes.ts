@@ -1,6 +1,6 @@
 import { badRequest, notFound } from '../../http/http-error.js'
 import { type Route, route } from '../../http/route.js'
-import { integer, type Of, object, text } from '../../http/schema.js'
+import { flag, integer, type Of, object, text } from '../../http/schema.js'
 import type { ProblemMonitor } from '../../observe/diagnosis/report/monitor.js'
 import type { Capture } from '../../traffic/capture/capture.js'
 import type { CaptureGap, Evictions, Exchange } from '../../traffic/capture/exchange.js'
@@ -78,12 +78,7 @@ export function captureRoutes(monitor: ProblemMonitor): readonly Route<ConsoleCo
         return pcapngOf(exchanges.filter(matches))
       },
     }),
-    route({
-      method: 'POST',
-      path: '/exchanges/open',
-      body: object({ base64: text('A pcap or pcapng file') }),
-      handle: ({ body }) => files.open(Buffer.from(body.base64, 'base64')),
-    }),
+    ...fileRoutes(files),
     route({
       method: 'GET',
       path: '/exchanges/{number}',
@@ -121,6 +116,23 @@ export function captureRoutes(monitor: ProblemMonitor): readonly Route<ConsoleCo
   ]
 }
 
+const fileRoutes = (files: OpenedFiles): readonly Route<ConsoleContext>[] => [
+  route({
+    method: 'POST',
+    path: '/exchanges/open',
+    body: object(
+      { base64: text('A pcap or pcapng file, or its next chunk') },
+      { name: text(), file, hasMore: flag() },
+    ),
+    handle: ({ body: { base64, ...chunk } }) => files.open(Buffer.from(base64, 'base64'), chunk),
+  }),
+  route({
+    method: 'GET',
+    path: '/capture-files/{file}',
+    handle: ({ params }) => files.describe(Number(params.file)),
+  }),
+]
+
 /** Every open tab requests this route periodically. */
 const keepAliveRoute = (monitor: ProblemMonitor): Route<ConsoleContext> =>
   route({
@@ -144,6 +156,8 @@ async function listExchanges(
   const session = sessionOf(context, capture)
   const matches = await matcherOf(query.filter ?? '', names, context)
   recording.keepAlive()
+  // The journal records which requests a fault has changed.
+  context.startJournal?.()
   await capture.changed(after, waitMs)
   const collect = () => {
     const { revision, onlyCounted, gaps, evictions, exchanges: all } = capture
@@ -183,7 +197,21 @@ async function exchangeDetail(
   capture = context.recording.capture,
 ): Promise<ExchangeDetail> {
   await names.learn([exchange], context.brokers)
-  return detailOf(exchange, names.background(capture.exchanges, sessionOf(context, capture)))
+  const detail = detailOf(
+    exchange,
+    names.background(capture.exchanges, sessionOf(context, capture)),
+  )
+  const entry = context.journal
+    ?.entries({ connection: exchange.connection.id })
+    .findLast(({ correlationId }) => correlationId === exchange.correlationId)
+  if (!entry?.faults.length) return detail
+  // The usual causes of an error do not apply to an injected one.
+  const observed = exchange.errors.length > 0 ? [] : detail.story.causes
+  const causes = [
+    `An injected fault affected this request (fault ${entry.faults.join(', ')}).`,
+    ...observed,
+  ]
+  return { ...detail, story: { ...detail.story, causes } }
 }
 
 /** The local brokers' fetch sessions do not apply to an opened capture file. */

@@ -1,12 +1,13 @@
 import type { DegradedLink } from '../../harness/cluster/cluster-network.js'
 import type { ClusterParts } from '../../harness/cluster/cluster-parts.js'
 import { FIRST_CONTROLLER, machineOf } from '../../harness/cluster/cluster-settings.js'
+import type { Fault } from '../../harness/faults/faults.js'
 import type { LocalCluster } from '../diagram/local-cluster.js'
 
 /** An active fault of a node or of the network. */
 export interface ClusterFault {
-  readonly kind: 'stopped' | 'paused' | 'isolated' | 'degraded' | 'fenced'
-  /** Undefined for a degraded link, and for a broker in another process. */
+  readonly kind: 'stopped' | 'paused' | 'isolated' | 'degraded' | 'fenced' | 'injected'
+  /** Undefined for a degraded link, an injected fault, and for a broker in another process. */
   readonly nodeId?: number
   readonly text: string
 }
@@ -32,6 +33,16 @@ export function clusterFaults(parts: ClusterParts): readonly ClusterFault[] {
     ...[...parts.isolated].flatMap((nodeId) => isolation(parts, nodeId)),
     ...parts.network.degraded.flatMap(degradation),
   ]
+}
+
+/** Summarizes the active faults of the control API in one entry. */
+export function injectedFaults(active: readonly Fault[]): readonly ClusterFault[] {
+  if (active.length === 0) return []
+  const kinds = new Set(active.map(({ spec }) => spec.kind))
+  const count =
+    active.length === 1 ? 'An injected fault is' : `${active.length} injected faults are`
+  const effect = kinds.has('down') ? ' A broker refuses connections.' : ''
+  return [{ kind: 'injected', text: `${count} active: ${[...kinds].join(', ')}.${effect}` }]
 }
 
 /** Of a broker in another process, only its fencing is known. */

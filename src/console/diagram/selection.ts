@@ -35,6 +35,15 @@ export function parseChoice(text: string): Choice {
   )
 }
 
+/** Divides the partitions that are drawn among topics. A small topic leaves the rest of its share to the others. */
+function limitPerTopic(counts: readonly number[]): number {
+  const total = (limit: number): number =>
+    counts.reduce((sum, count) => sum + Math.min(count, limit), 0)
+  let limit = MAX_PARTITIONS
+  while (total(limit) > MAX_PARTITIONS) limit--
+  return limit
+}
+
 /** Selects the few partitions that are drawn. */
 export class PartitionSelector {
   #busiest: readonly string[] = []
@@ -59,7 +68,7 @@ export class PartitionSelector {
       if (all.length > names.length)
         notes.push(`Showing the ${names.length} busiest of ${all.length} topics.`)
     }
-    const limit = Math.floor(MAX_PARTITIONS / names.length)
+    const limit = limitPerTopic(names.map((name) => topics.get(name)!.partitions.size))
     const entries = names.map((name) => {
       const all = [...topics.get(name)!.partitions.keys()].sort((a, b) => a - b)
       const wanted = choice.get(name) ?? []

@@ -32,9 +32,13 @@ export interface GroupSummary {
   readonly finding?: Finding
 }
 
+const MAX_LISTED_GROUPS = 5000
+
 export interface GroupsOverview {
   /** Sorted by ID. */
   readonly groups: readonly GroupSummary[]
+  /** Number of matching groups beyond the limit of a response. */
+  readonly omitted: number
   /** Number of groups before filtering. */
   readonly total: number
   /** Whether a group coordinator is unreachable, so that groups may be missing. */
@@ -58,7 +62,8 @@ export async function groupsOverview(
     .filter((id) => existing.every(({ groupId }) => groupId !== id))
     .map((groupId) => ({ groupId, type: '', protocolType: '', state: 'Dead' }))
   const listed = [...existing, ...deleted].sort((a, b) => (a.groupId < b.groupId ? -1 : 1))
-  const matching = listed.filter(({ groupId }) => groupId.includes(filter))
+  const found = listed.filter(({ groupId }) => groupId.includes(filter))
+  const matching = found.slice(0, MAX_LISTED_GROUPS)
   const ids = matching.filter(({ type }) => DESCRIBED.has(type)).map(({ groupId }) => groupId)
   const details = await describeRows(ids, { limit: MAX_DESCRIBED_GROUPS, all }, (some) =>
     groupDetails(brokers, some, localState),
@@ -77,7 +82,8 @@ export async function groupsOverview(
       ...(finding && { finding }),
     }
   })
-  return { groups, total: listed.length, isCoordinatorMissing: gaps.length > 0 }
+  const omitted = found.length - matching.length
+  return { groups, omitted, total: listed.length, isCoordinatorMissing: gaps.length > 0 }
 }
 
 /** A group beyond the limit of the diagnosis gets only the findings about its own state. */

@@ -1,4 +1,5 @@
 import type { Admin } from '../../admin/admin.js'
+import { requireEmpty } from '../../admin/groups.js'
 import {
   type Position,
   previewPosition,
@@ -7,12 +8,13 @@ import {
 } from '../../admin/position.js'
 import type { CommittedOffset } from '../../admin/views.js'
 import type { Brokers } from '../../client/brokers.js'
-import { partitionsOf } from '../../client/metadata.js'
+import { unknownPartitionError } from '../../client/cluster-client.js'
+import { noLeaderError, partitionsOf } from '../../client/metadata.js'
 import { committedOffsets, describeGroup } from '../../observe/inspect/groups.js'
 import { partitionIndexes, partitionOffsets } from '../../observe/inspect/offsets.js'
 import { shareOffsets } from '../../observe/inspect/share-groups.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import type { TopicPartition } from '../../protocol/topic-partition.js'
+import { partitionName, type TopicPartition } from '../../protocol/topic-partition.js'
+import { targetChanged } from '../target.js'
 
 /** The offset change for one partition. */
 export interface ResetStep extends TopicPartition {
@@ -22,6 +24,12 @@ export interface ResetStep extends TopicPartition {
   /** The timestamp of the record that the group reads next; null if there is none. */
   readonly timestampMs: number | null
   readonly warning?: string
+}
+
+export interface ResetPlan {
+  readonly topic: string
+  readonly topicId: string
+  readonly steps: readonly ResetStep[]
 }
 
 /**
@@ -48,8 +56,8 @@ export async function planReset(
   for (const partition of places.get(topic)!) {
     const known = offsets.get(topic, partition)
     if (known === undefined) {
-      const message = `Partition ${topic}-${partition} does not exist or has no leader`
-      throw new KafkaError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, message)
+      const exists = (await partitionsOf(brokers, topic)).includes(partition)
+      throw exists ? noLeaderError(topic, partition) : unknownPartitionError(topic, partition)
     }
     const bounds = { topic, partition, from: known.logStartOffset, to: known.highWatermark }
     const found = await previewPosition(brokers, bounds, target)
@@ -78,15 +86,24 @@ async function knownOffsets(
   return (await shareOffsets(brokers, groupId)).filter(({ offset }) => offset >= 0)
 }
 
-/** @throws KafkaError NON_EMPTY_GROUP while the group has members */
+/**
+ * @throws KafkaError NON_EMPTY_GROUP while the group has members
+ * @throws HttpError 409 if a committed offset differs from that of its step
+ */
 export async function reset(
   brokers: Brokers,
   admin: Admin,
   groupId: string,
-  steps: readonly ResetStep[],
+  steps: readonly Omit<ResetStep, 'timestampMs'>[],
 ): Promise<void> {
+  const group = await describeGroup(brokers, groupId)
+  requireEmpty(group)
+  const known = await knownOffsets(brokers, groupId)
+  const committed = new Map(known.map((each) => [partitionName(each), each.offset]))
+  const moved = steps.find((step) => step.from !== (committed.get(partitionName(step)) ?? null))
+  if (moved) throw targetChanged(`The group's offset in ${partitionName(moved)} has changed`)
   const commits = steps.map(({ topic, partition, to }) => {
     return { topic, partition, offset: BigInt(to) }
   })
-  await admin.resetOffsets(await describeGroup(brokers, groupId), commits)
+  await admin.resetOffsets(group, commits)
 }

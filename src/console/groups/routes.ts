@@ -1,13 +1,10 @@
+import { requireEmpty } from '../../admin/groups.js'
 import { END, FIRST, type Position } from '../../admin/position.js'
 import { fetchMetadata } from '../../client/metadata.js'
 import { notFound } from '../../http/http-error.js'
 import { type Route, route } from '../../http/route.js'
-import { flag, integer, list, number, object, oneOf, text } from '../../http/schema.js'
-import {
-  type GroupDetail,
-  groupDetail,
-  groupDetails,
-} from '../../observe/diagnosis/evidence/group-detail.js'
+import { flag, integer, list, nullable, number, object, oneOf, text } from '../../http/schema.js'
+import { type GroupDetail, groupDetails } from '../../observe/diagnosis/evidence/group-detail.js'
 import type { LagPoint } from '../../observe/diagnosis/evidence/lag-history.js'
 import { affecting } from '../../observe/diagnosis/report/diagnose.js'
 import type { ProblemMonitor } from '../../observe/diagnosis/report/monitor.js'
@@ -16,10 +13,11 @@ import type { Finding } from '../../observe/diagnosis/rules/finding.js'
 import { describeGroup } from '../../observe/inspect/groups.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import type { ConsoleContext } from '../context.js'
+import { requireSameTopic, topicIdOf } from '../target.js'
 import { type GroupPartition, groupPartition } from './coordinator.js'
 import { groupFindings, groupsOverview } from './overview.js'
 import { rebalancesOf } from './rebalances.js'
-import { planReset, reset } from './reset.js'
+import { planReset, type ResetPlan, reset } from './reset.js'
 import { shareRecordRows } from './share-records.js'
 
 /** A group with its diagnostics. */
@@ -36,7 +34,7 @@ export interface DiagnosedGroup extends GroupDetail {
 
 const DONE = { done: true }
 
-const ResetRequest = object(
+const PlanRequest = object(
   { topic: text(), to: oneOf(['earliest', 'latest', 'offset', 'time']) },
   {
     partitions: list(integer(undefined, 0)),
@@ -66,6 +64,7 @@ export const groupsRoutes = (monitor: ProblemMonitor): readonly Route<ConsoleCon
     method: 'DELETE',
     path: '/groups/{groupId}',
     handle: async ({ context, params }) => {
+      requireEmpty(await describeGroup(context.brokers(), params.groupId!))
       await context.admin.deleteGroups([params.groupId!])
       return DONE
     },
@@ -91,8 +90,7 @@ export const groupsRoutes = (monitor: ProblemMonitor): readonly Route<ConsoleCon
       return { records: await shareRecordRows(params.groupId!, shareRecords) }
     },
   }),
-  resetRoute('/groups/{groupId}/plan', false),
-  resetRoute('/groups/{groupId}/reset', true),
+  ...resetRoutes(),
   route({
     method: 'DELETE',
     path: '/groups/{groupId}/members/{memberId}',
@@ -121,11 +119,14 @@ async function diagnosedGroup(
   const observation = await monitor.observe()
   const { brokers, localState, capture } = observation.evidence
   const problems = affecting(groupId, observation.diagnosis.problems)
+  const group = (await groupDetails(brokers, [groupId], localState))[0]!
+  if (group.state === 'Dead' && observation.evidence.isCoordinatorMissing) {
+    const message = `Group ${groupId} cannot be described, because a group coordinator is unavailable. Start the stopped brokers, or wait for the election of a new coordinator.`
+    throw new KafkaError(ErrorCode.COORDINATOR_NOT_AVAILABLE, message)
+  }
   // The coordinator deletes an empty group without offsets, although its expired member still runs.
-  const group =
-    problems.length > 0
-      ? (await groupDetails(brokers, [groupId], localState))[0]!
-      : await groupDetail(brokers, groupId, localState)
+  if (group.state === 'Dead' && group.partitions.length + problems.length === 0)
+    throw new KafkaError(ErrorCode.GROUP_ID_NOT_FOUND, `there is no group ${groupId}`)
   return {
     ...group,
     storedIn: await groupPartition(brokers, groupId),
@@ -136,13 +137,13 @@ async function diagnosedGroup(
   }
 }
 
-/** @param applies false to return the plan without applying it */
-function resetRoute(path: string, applies: boolean): Route<ConsoleContext> {
-  return route({
+/** A reset commits the offsets of its preview, even if the ends of the partitions have moved since. */
+const resetRoutes = (): readonly Route<ConsoleContext>[] => [
+  route({
     method: 'POST',
-    path,
-    body: ResetRequest,
-    handle: async ({ context, params, body }) => {
+    path: '/groups/{groupId}/plan',
+    body: PlanRequest,
+    handle: async ({ context, params, body }): Promise<ResetPlan> => {
       const { to, offset = 0, timestampMs = 0, topic, partitions } = body
       const targets = {
         earliest: FIRST,
@@ -151,10 +152,25 @@ function resetRoute(path: string, applies: boolean): Route<ConsoleContext> {
         time: { timeMs: Math.trunc(timestampMs) },
       } satisfies Record<typeof to, Position>
       const brokers = context.brokers()
-      const groupId = params.groupId!
-      const steps = await planReset(brokers, groupId, topic, partitions, targets[to])
-      if (applies) await reset(brokers, context.admin, groupId, steps)
-      return { steps }
+      const topicId = await topicIdOf(brokers, topic)
+      const steps = await planReset(brokers, params.groupId!, topic, partitions, targets[to])
+      return { topic, topicId, steps }
     },
-  })
-}
+  }),
+  route({
+    method: 'POST',
+    path: '/groups/{groupId}/reset',
+    body: object({
+      topic: text(),
+      topicId: text(),
+      steps: list(object({ partition: integer(), from: nullable(integer()), to: integer() })),
+    }),
+    handle: async ({ context, params, body: { topic, topicId, steps } }) => {
+      const brokers = context.brokers()
+      await requireSameTopic(brokers, topic, topicId)
+      const changes = steps.map((step) => ({ topic, ...step }))
+      await reset(brokers, context.admin, params.groupId!, changes)
+      return DONE
+    },
+  }),
+]

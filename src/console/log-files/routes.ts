@@ -8,13 +8,25 @@ import { fileSections } from './file-sections.js'
 import { logDetail } from './log-detail.js'
 import { directoryViews, type LogLocation, locateLog } from './log-files.js'
 
+/** Maximum number of logs of each directory in a response. */
+const MAX_LOGS = 1000
 const LOG = '/log-files/{node}/{log}'
 
 export const logFilesRoutes = (): readonly Route<ConsoleContext>[] => [
   route({
     method: 'GET',
     path: '/log-files',
-    handle: ({ context }) => ({ directories: directoryViews(context.logFiles?.() ?? []) }),
+    query: { search: text(), name: text() },
+    handle: ({ context, query: { search = '', name } }) => {
+      const directories = directoryViews(context.logFiles?.() ?? []).map((directory) => {
+        const logs = directory.logs.filter((log) =>
+          name === undefined ? log.name.includes(search.trim()) : log.name === name,
+        )
+        const omitted = Math.max(0, logs.length - MAX_LOGS)
+        return { ...directory, logs: logs.slice(0, MAX_LOGS), omitted }
+      })
+      return { directories }
+    },
   }),
   route({
     method: 'GET',

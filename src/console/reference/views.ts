@@ -22,6 +22,8 @@ export interface ApiSummary {
   readonly name: string
   readonly key: number
   readonly versions: Range
+  /** The versions that the broker serves. Kafka 4.0 has removed the earlier ones. */
+  readonly served: Range
   /** The sender and receiver of the request. */
   readonly between: string
   /** Markdown, like all text in this file: backticks mark inline code. */
@@ -110,7 +112,12 @@ export async function apiView(api: Api): Promise<ApiView> {
   }
 }
 
-const common = ({ name, key, request }: Api) => ({ name, key, versions: rangeOf(request)! })
+const common = ({ name, key, request }: Api) => ({
+  name,
+  key,
+  versions: rangeOf(request)!,
+  served: [request.versions.min, request.versions.max] as const,
+})
 
 /** Includes the versions that were removed after Kafka 3.9, because old clients use them. */
 const rangeOf = ({ versions, legacy }: AnyMessage): Range => [

@@ -28,7 +28,7 @@ export async function subjectsOverview(
   search = '',
   all = false,
 ): Promise<SubjectsOverview> {
-  const wanted = search.toLowerCase()
+  const wanted = search.trim().toLowerCase()
   const names = await registry.subjects({ subjectPrefix: ALL_CONTEXTS, deleted: true })
   const found = names.filter((name) => name.toLowerCase().includes(wanted))
   const subjects = await describeRows(found, { limit: MAX_SUBJECTS, all }, (some) =>
@@ -39,8 +39,11 @@ export async function subjectsOverview(
 
 async function overviewOf(registry: SchemaRegistry, subject: string): Promise<SubjectOverview> {
   const all = await registry.versions(subject, { deleted: true })
-  const latest = await registry.version(subject, all.at(-1)!, { deleted: true })
-  const versions = latest.deleted ? [] : await registry.versions(subject)
+  const versions = await registry.versions(subject).catch((error: unknown): readonly number[] => {
+    if (error instanceof RegistryError && error.status === 404) return []
+    throw error
+  })
+  const latest = await registry.version(subject, versions.at(-1) ?? all.at(-1)!, { deleted: true })
   const { version, id, schemaType, timestamp } = latest
   return {
     subject,

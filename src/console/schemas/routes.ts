@@ -1,6 +1,6 @@
 import { HttpError, withBadRequestErrors } from '../../http/http-error.js'
 import { type Route, route } from '../../http/route.js'
-import { flag, integer, type Of, object, oneOf, text } from '../../http/schema.js'
+import { flag, integer, list, type Of, object, oneOf, text } from '../../http/schema.js'
 import { schemaSerializer } from '../../record-io/schemas/schema-serializer.js'
 import { parseReference, requireNoOtherWriter } from '../../schema-registry/administration.js'
 import {
@@ -11,6 +11,7 @@ import {
 import type { SchemaRegistry } from '../../schema-registry/registry.js'
 import { RegistryError } from '../../schema-registry/registry-error.js'
 import type { ConsoleContext } from '../context.js'
+import { targetChanged } from '../target.js'
 import { comparison, formatSchema, type SchemaComparison } from './comparison.js'
 import type { ExampleGenerator } from './example.js'
 import { subjectDetail, subjectsOverview } from './overview.js'
@@ -108,10 +109,16 @@ const changeRoutes = (): readonly Route<ConsoleContext>[] => [
   route({
     method: 'POST',
     path: '/schemas/{subject}/delete',
-    body: object({ permanent: flag() }, { version: integer(undefined, 1) }),
-    handle: ({ context, params, body: { version, permanent } }) =>
+    body: object(
+      { permanent: flag() },
+      { version: integer(undefined, 1), versions: list(integer()) },
+    ),
+    handle: ({ context, params, body: { version, versions, permanent } }) =>
       withRegistry(context, async (registry) => {
         await requireNoOtherWriter(context.brokers())
+        const current = versions && (await registry.versions(params.subject!, { deleted: true }))
+        if (current?.some((each) => !versions!.includes(each)))
+          throw targetChanged(`Subject ${params.subject} has got a new version`)
         if (version === undefined) await registry.deleteSubject(params.subject!, { permanent })
         else await registry.deleteVersion(params.subject!, version, { permanent })
         return {}
@@ -126,7 +133,13 @@ const changeRoutes = (): readonly Route<ConsoleContext>[] => [
       withRegistry(context, (registry) =>
         withBadRequestErrors(async () => {
           const target = { subject: params.subject!, ...choice }
-          const serializer = await schemaSerializer(registry, registry.formats, target)
+          // An edited record keeps its schema, even if that version is soft-deleted.
+          const schemas: Parameters<typeof schemaSerializer>[0] = {
+            version: (subject, version) =>
+              registry.version(subject, version, { deleted: version !== 'latest' }),
+            source: (schema) => registry.source(schema),
+          }
+          const serializer = await schemaSerializer(schemas, registry.formats, target)
           const warnings: string[] = []
           const [bytes] = await serializer.serialize([json], (_, warning) => warnings.push(warning))
           return { base64: bytes!.toString('base64'), ...(warnings.length > 0 && { warnings }) }

@@ -6,7 +6,6 @@ import { yieldToEventLoop } from '../../env/time/scheduler.js'
 import { HttpError } from '../../http/http-error.js'
 import { KafkaError } from '../../protocol/errors.js'
 import { decodedRows } from '../../record-io/display/decoded-rows.js'
-import type { TypeMismatches } from '../../record-io/display/record-filter.js'
 import { MAX_PREVIEW_BYTES, type MessagePage, messagePage } from '../topics/message-page.js'
 import { type PageRequest, previewRows, queryOf, type ReadContext } from '../topics/page-query.js'
 import type { Offsets } from '../topics/positions.js'
@@ -33,7 +32,7 @@ export interface SearchPage extends Pick<MessagePage, 'rows' | 'untested' | 'loo
   readonly next: readonly SearchCursor[]
   /** The reasons why records were not searched, and are in none of the next cursors. */
   readonly failures: readonly string[]
-  /** Describes a condition that fits the type of none of the page's values. */
+  /** Describes a value that the filter could not compare. A field can have another type in each topic. */
   readonly mismatch?: string | undefined
 }
 
@@ -143,17 +142,6 @@ async function readPage(
     failures: [...offline.map((each) => noLeaderError(topic, each).message), ...warnings],
     ...(untested && { untested }),
     lookups: query.mismatches.lookups,
-    mismatch: mismatchOf(query.mismatches),
-  }
-}
-
-/** A mismatch does not fail the search, because a field can have another type in each topic. */
-function mismatchOf(mismatches: TypeMismatches): string | undefined {
-  try {
-    mismatches.check()
-    return undefined
-  } catch (error) {
-    if (!(error instanceof TypeError)) throw error
-    return error.message
+    mismatch: query.mismatches.notices[0],
   }
 }

@@ -5,6 +5,8 @@ import { mountHandlers } from '../../http/mounted.js'
 import { type Route, withPrefix } from '../../http/route.js'
 import { Router } from '../../http/router.js'
 import { ProblemMonitor } from '../../observe/diagnosis/report/monitor.js'
+import { KafkaError } from '../../protocol/errors.js'
+import { explainError } from '../../protocol/reference/explain-error.js'
 import { aboutRoutes } from '../about.js'
 import { aclRoutes } from '../acls.js'
 import { captureRoutes } from '../capture/routes.js'
@@ -36,7 +38,7 @@ export interface ConsoleOptions {
 
 /** Handles all requests under {@link CONSOLE_PATH}. */
 export function consoleHandler({ context, files, failureOf }: ConsoleOptions): HttpHandler {
-  const routes = withPrefix(API_PATH, consoleRoutes(openMonitor(context)))
+  const routes = withPrefix(API_PATH, consoleRoutes(openMonitor(context)).map(withExplainedErrors))
   const { logger } = context
   return mountHandlers(
     [
@@ -46,6 +48,18 @@ export function consoleHandler({ context, files, failureOf }: ConsoleOptions): H
     new PageServer(CONSOLE_PATH, files),
   )
 }
+
+const withExplainedErrors = (route: Route<ConsoleContext>): Route<ConsoleContext> => ({
+  ...route,
+  handle: async (call) => {
+    try {
+      return await route.handle(call)
+    } catch (error) {
+      if (!(error instanceof KafkaError) || explainError(error) === error.message) throw error
+      throw new KafkaError(error.code, explainError(error), { cause: error })
+    }
+  },
+})
 
 function openMonitor(context: ConsoleContext): ProblemMonitor {
   const { recording, hasFault } = context

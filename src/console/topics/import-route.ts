@@ -1,3 +1,4 @@
+import { hasCode } from '../../client/retry.js'
 import { yieldToEventLoop } from '../../env/time/scheduler.js'
 import { badRequest, withBadRequestErrors } from '../../http/http-error.js'
 import { type Route, route } from '../../http/route.js'
@@ -12,6 +13,7 @@ import {
   object,
   text,
 } from '../../http/schema.js'
+import { ErrorCode } from '../../protocol/errors.js'
 import { parseJsonLines } from '../../record-io/json/json-lines.js'
 import { MIB, UPLOAD_LIMITS } from '../../record-io/read/read-limits.js'
 import { type FileOptions, recordFile } from '../../record-io/read/record-file.js'
@@ -41,6 +43,7 @@ import { describeTarget, RecordImport } from '../../record-io/write/record-impor
 import type { ProducedBatch } from '../../record-io/write/topic-writer.js'
 import type { SerializerAdvice } from '../../record-io/write/validation-advice.js'
 import { RegistryError } from '../../schema-registry/registry-error.js'
+import { withAdvice } from '../../util/error-message.js'
 import { shellOption } from '../../util/shell-quote.js'
 import { type LineChunk, lineChunks } from '../../util/text.js'
 import type { ConsoleContext } from '../context.js'
@@ -235,7 +238,7 @@ async function importRecords(
   const input = await RecordImport.read(partitionByKey ? partitionedByKey(source) : source)
   input.schemas.add('the file', checkExportedSchemas('schemas', schemas))
   const topics = new Map([[topic, await describeTarget(brokers, topic)]])
-  const warnings = input.check(topics, context.nowMs())
+  const warnings = withPartitionAdvice(() => input.check(topics, context.nowMs()))
   refuseExpiries(input.findExpiries(topic, topics.get(topic)!, context.nowMs()), (settings) => [
     `To keep the records, first set ${settings.join(' and ')} in the topic's configs`,
   ])
@@ -256,4 +259,14 @@ async function importRecords(
     )
   }
   return { count: input.count, produced, schemas: input.schemas.schemas, warnings }
+}
+
+/** Names the remedy for a file whose records have partitions that the topic lacks. */
+function withPartitionAdvice<T>(check: () => T): T {
+  try {
+    return check()
+  } catch (error) {
+    if (!hasCode(error, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)) throw error
+    throw withAdvice(error as Error, 'Select Partition by key, or add partitions to the topic.')
+  }
 }

@@ -77,6 +77,8 @@ export interface MessagePage<R extends Row = MatchedRow> {
   readonly untested?: UntestedRecords
   /** Names the partitions in which records could not be read, if any. */
   readonly warnings?: readonly string[]
+  /** Describes a value that the filter could not compare, if any. */
+  readonly mismatch?: string | undefined
   /** For each path in the filter, whether any tested record had the field. */
   readonly lookups?: readonly (readonly [path: string, isFound: boolean])[]
 }

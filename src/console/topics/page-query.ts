@@ -27,6 +27,7 @@ import {
   TypeMismatches,
 } from '../../record-io/display/record-filter.js'
 import { matchFinder } from '../../record-io/display/record-matches.js'
+import { pathOrField } from '../../record-io/json/json-path.js'
 import { encodedData } from '../../schema-registry/decoding/framing.js'
 import type { ConsoleContext } from '../context.js'
 import { Columns, cellFinder } from './columns.js'
@@ -89,13 +90,13 @@ export async function queryOf(
   const mismatches = new TypeMismatches()
   const {
     partitions,
-    conditions = [],
+    conditions,
     max = MAX_ROWS,
     deserializers,
-    columns = [],
+    columns,
     only,
     ...rest
-  } = body
+  } = await withBadRequestErrors(() => withPaths(body))
   const filter =
     conditions.length === 0
       ? undefined
@@ -128,6 +129,14 @@ export async function queryOf(
   }
 }
 
+/** Takes a name that is no JSON path as one field. @throws TypeError */
+function withPaths<B extends Pick<PageRequest, 'conditions' | 'columns'>>(body: B) {
+  const withPath = <F extends Pick<Condition, 'place' | 'name'>>(field: F): F =>
+    field.place.endsWith('json') ? { ...field, name: pathOrField(field.name ?? '') } : field
+  const { conditions = [], columns = [] }: Pick<PageRequest, 'conditions' | 'columns'> = body
+  return { ...body, conditions: conditions.map(withPath), columns: columns.map(withPath) }
+}
+
 const compileFilter = (conditions: readonly Condition[]) =>
   limitedFilter(conditions, new TypeMismatches())
 
@@ -146,12 +155,9 @@ export const displayedRow = (
 /** Returns a function that converts a record to a table row, with its matches and the cells of its columns. */
 export function previewRows(
   topic: string,
-  {
-    conditions = [],
-    deserializers,
-    columns = [],
-  }: Pick<PageRequest, 'conditions' | 'deserializers' | 'columns'>,
+  request: Pick<PageRequest, 'conditions' | 'deserializers' | 'columns'>,
 ): (stored: StoredRecord, decoded?: DecodedParts) => EncodedRow & MatchedRow {
+  const { conditions, deserializers, columns } = withPaths(request)
   const findMatches = matchFinder(conditions, compileFilter)
   const findCells = columns.map(cellFinder)
   return (stored, decoded) => {

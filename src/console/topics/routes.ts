@@ -4,17 +4,7 @@ import { type Clock, pause, systemClock } from '../../env/time/clock.js'
 import { WorkBudget } from '../../env/time/scheduler.js'
 import { badRequest, withBadRequestErrors } from '../../http/http-error.js'
 import { type Route, route } from '../../http/route.js'
-import {
-  anyObject,
-  flag,
-  integer,
-  list,
-  mapOf,
-  nullable,
-  number,
-  object,
-  text,
-} from '../../http/schema.js'
+import { anyObject, flag, integer, list, number, object, text } from '../../http/schema.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import { decodedRows } from '../../record-io/display/decoded-rows.js'
 import { exportedLine, exportText } from '../../record-io/display/export-lines.js'
@@ -27,6 +17,8 @@ import type { ConsoleContext } from '../context.js'
 import { groupsOfTopic } from '../groups/overview.js'
 import { ReassignmentProbe } from '../reassignment-probe.js'
 import { searchRoutes } from '../search/routes.js'
+import { requireSameTopic, topicIdOf } from '../target.js'
+import { changeRoutes } from './change-routes.js'
 import { requireHeapForExport } from './export-limit.js'
 import { importRoutes } from './import-route.js'
 import { latestValues } from './latest-values.js'
@@ -101,66 +93,6 @@ const viewRoutes = (reassignments: ReassignmentProbe): readonly Route<ConsoleCon
   }),
 ]
 
-const changeRoutes = (): readonly Route<ConsoleContext>[] => [
-  route({
-    method: 'POST',
-    path: '/topics',
-    body: object(
-      { name: text() },
-      { partitions: integer(), replicas: integer(), configs: mapOf(text()) },
-    ),
-    handle: async ({ context, body: { name, partitions, replicas, configs = {} } }) => {
-      const topic = { name, partitions, replicationFactor: replicas }
-      await context.admin.createTopics([{ ...topic, configs: new Map(Object.entries(configs)) }])
-      return {}
-    },
-  }),
-  route({
-    method: 'DELETE',
-    path: '/topics/{topic}',
-    handle: async ({ context, params }) => {
-      await context.admin.deleteTopics([params.topic!])
-      return {}
-    },
-  }),
-  route({
-    method: 'POST',
-    path: '/topics/{topic}/partitions',
-    body: object({ count: integer('New total number of partitions.') }),
-    handle: async ({ context, params, body }) => {
-      await context.admin.createPartitions(params.topic!, body.count)
-      return {}
-    },
-  }),
-  // Sets topic configs. A null value resets a config to its default.
-  route({
-    method: 'POST',
-    path: '/topics/{topic}/configs',
-    body: mapOf(nullable(text())),
-    handle: async ({ context, params, body }) => {
-      const entries = Object.entries(body)
-      const set = entries.flatMap(([name, value]) =>
-        value === null ? [] : [[name, value] as const],
-      )
-      const remove = entries.flatMap(([name, value]) => (value === null ? [name] : []))
-      await context.admin.setTopicConfigs(params.topic!, new Map(set), remove)
-      return {}
-    },
-  }),
-  // Deletes all current records of the partitions.
-  route({
-    method: 'POST',
-    path: '/topics/{topic}/purge',
-    body: object({}, { partitions: list(integer(undefined, 0)) }),
-    handle: async ({ context, params, body }) => {
-      const topic = params.topic!
-      const partitions = body.partitions ?? (await partitionsOf(context.brokers(), topic))
-      await context.admin.purge(topic, partitions)
-      return {}
-    },
-  }),
-]
-
 const messageRoutes = (): readonly Route<ConsoleContext>[] => [
   // Returns the page of messages that starts or ends at a position.
   route({
@@ -180,7 +112,8 @@ const messageRoutes = (): readonly Route<ConsoleContext>[] => [
       // A poll for new records sees too few of them to judge a filter.
       if (!body.waitMs) await query.checkFilter()
       const rows = await decodedRows(context, query.topic, page.rows, MAX_PREVIEW_BYTES)
-      return { ...page, rows, lookups: query.mismatches.lookups }
+      const { lookups, notices } = query.mismatches
+      return { ...page, rows, lookups, mismatch: notices[0] }
     },
   }),
   // Returns the offsets at which the last messages start.
@@ -310,7 +243,11 @@ const recordRoutes = (): readonly Route<ConsoleContext>[] => [
       requireHeapForExport(query.topic, records)
       const exported = await new WorkBudget(MAX_ROWS).map(records, exportedLine)
       const lines = await exportText(exported, collector, partitionCount)
-      const warnings = [...collector.warnings, ...(page.warnings ?? [])]
+      const warnings = [
+        ...collector.warnings,
+        ...(page.warnings ?? []),
+        ...query.mismatches.notices,
+      ]
       if (all.some(({ transaction }) => transaction === 'open')) warnings.push(OPEN_WARNING)
       const late = records.filter(({ record }) => !isInRange(body.times ?? {}, record.timestamp))
       return {
@@ -338,21 +275,26 @@ const resendRoute = (): Route<ConsoleContext> =>
       {
         ...Selection,
         until: Offsets,
+        topicId: text(),
         confirm: object(
           { count: integer() },
           { to: text(), resume: text(), ignoreWarnings: flag() },
         ),
       },
     ),
-    handle: ({ context, params, body: { until, confirm, ...selection }, onAbandoned }) =>
+    handle: ({ context, params, body: { until, topicId, confirm, ...selection }, onAbandoned }) =>
       withBadRequestErrors(async () => {
         const abort = new AbortController()
         onAbandoned(() => abort.abort())
+        await requireSameTopic(context.brokers(), params.topic!, topicId)
+        const currentId = await topicIdOf(context.brokers(), params.topic!)
         const request = { ...selection, at: { edge: 'oldest' }, direction: 'after' } as const
         const query = await queryOf(context, params.topic!, request)
         const { records, preview } = await selectForResend(context, query, until, abort.signal)
         await query.checkFilter()
-        return confirm === undefined ? preview : await resendConfirmed(context, records, confirm)
+        const warnings = [...preview.warnings, ...query.mismatches.notices]
+        if (confirm === undefined) return { ...preview, warnings, topicId: currentId }
+        return await resendConfirmed(context, records, confirm)
       }),
   })
 

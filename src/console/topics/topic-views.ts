@@ -80,6 +80,7 @@ export interface TopicConfig {
 }
 
 export interface TopicDetail extends Omit<TopicOverview, 'partitions'> {
+  readonly topicId: string
   readonly partitions: readonly PartitionDetail[]
   readonly configs: readonly TopicConfig[]
 }
@@ -140,6 +141,7 @@ export async function topicDetail(
   ])
   return {
     ...detail!,
+    topicId: metadata.topicId,
     configs: configs.map((each) => ({
       name: each.name,
       value: each.value,
@@ -154,7 +156,7 @@ async function detailsOf(
   brokers: Brokers,
   topics: readonly TopicMetadata[],
   findReassignments?: FindReassignments,
-): Promise<readonly Omit<TopicDetail, 'configs'>[]> {
+): Promise<readonly Omit<TopicDetail, 'configs' | 'topicId'>[]> {
   const places: PartitionIndexes = new Map(
     topics.map((each) => [each.name!, each.partitions.map((one) => one.partitionIndex)]),
   )

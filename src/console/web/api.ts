@@ -1,13 +1,15 @@
-import { useCallback, useEffect, useRef, useState } from 'preact/hooks'
+import { useCallback, useEffect, useMemo, useRef, useState } from 'preact/hooks'
 
 const UNREACHABLE = 'UNREACHABLE'
+/** The code of a change that got no response, and may have taken effect. */
+export const OUTCOME_UNKNOWN = 'OUTCOME_UNKNOWN'
 
 /** A failed request to the broker's HTTP server, with a message for the user. */
 export class ApiError extends Error {
   /** The lines of the message that give a remedy. */
   advice: readonly string[] = []
 
-  /** @param code Kafka error name or server error code; `UNREACHABLE` if there was no response */
+  /** @param code Kafka error name or server error code; `UNREACHABLE` or `OUTCOME_UNKNOWN` if there was no response */
   constructor(
     readonly code: string,
     message: string,
@@ -56,6 +58,8 @@ export interface RequestOptions {
   readonly signal?: AbortSignal | undefined
   /** Content type of a text body, which is then sent without JSON encoding. */
   readonly mediaType?: string
+  /** Sentences that state what a change without a response may have done, and where to look. */
+  readonly ifLost?: string
 }
 
 /**
@@ -65,31 +69,56 @@ export interface RequestOptions {
  * @throws ApiError
  */
 export const get = <T>(path: string, options: RequestOptions = {}): Promise<T> =>
-  request<T>('GET', path, undefined, options)
+  exchange<T>('GET', path, undefined, options)
 
-/** @throws ApiError */
+/** Sends a POST request that changes nothing. @throws ApiError */
+export const postQuery = <T>(
+  path: string,
+  body: unknown,
+  options: RequestOptions = {},
+): Promise<T> => exchange<T>('POST', path, body, options)
+
+/** Sends a change as a POST request. @throws ApiError */
 export const post = <T>(
   path: string,
   body: unknown = {},
   options: RequestOptions = {},
 ): Promise<T> => request<T>('POST', path, body, options)
 
-/** @throws ApiError */
-export async function request<T>(...call: Parameters<typeof send>): Promise<T> {
-  const text = await (await send(...call)).text()
+/** Sends a change. @throws ApiError `OUTCOME_UNKNOWN` if there is no response */
+export async function request<T>(
+  method: 'POST' | 'PUT' | 'DELETE',
+  path: string,
+  body: unknown,
+  options: RequestOptions = {},
+): Promise<T> {
+  try {
+    return await exchange<T>(method, path, body, options)
+  } catch (error) {
+    if (toApiError(error).code !== UNREACHABLE) throw error
+    const { ifLost = 'The action may have taken effect. Check the page before you repeat it.' } =
+      options
+    throw new ApiError(OUTCOME_UNKNOWN, `No response from samsa. ${ifLost}`)
+  }
+}
+
+async function exchange<T>(...call: Parameters<typeof send>): Promise<T> {
+  const text = textOf(await send(...call))
   return (text === '' ? undefined : JSON.parse(text)) as T
 }
 
 /** @throws ApiError */
 export const getFile = async (path: string, options?: RequestOptions): Promise<Blob> =>
-  (await send('GET', path, undefined, options)).blob()
+  new Blob([await send('GET', path, undefined, options)])
+
+const textOf = (content: ArrayBuffer): string => new TextDecoder().decode(content)
 
 async function send(
   method: 'GET' | 'POST' | 'PUT' | 'DELETE',
   path: string,
   body: unknown,
   { query = {}, signal, mediaType }: RequestOptions = {},
-): Promise<Response> {
+): Promise<ArrayBuffer> {
   const search = new URLSearchParams()
   for (const [name, value] of Object.entries(query)) {
     if (value !== undefined) search.set(name, String(value))
@@ -100,6 +129,7 @@ async function send(
   const type = mediaType ?? 'application/json'
   const headers: Record<string, string> = body === undefined ? {} : { 'content-type': type }
   let response: Response
+  let content: ArrayBuffer
   try {
     response = await (inPageTransport ?? fetch)(target, {
       method,
@@ -107,12 +137,13 @@ async function send(
       signal: signal ?? null,
       ...sent,
     })
+    content = await response.arrayBuffer()
   } catch (error) {
     if (signal?.aborted) throw error
     throw new ApiError(UNREACHABLE, 'Cannot reach samsa. Check that it is still running.')
   }
-  if (response.ok) return response
-  throw failure(response.status, await response.text())
+  if (response.ok) return content
+  throw failure(response.status, textOf(content))
 }
 
 function failure(status: number, text: string): ApiError {
@@ -133,46 +164,81 @@ function failure(status: number, text: string): ApiError {
 }
 
 export interface QueryState<T> {
-  /** The last successful result. It is retained when a later request fails. */
+  /** The last result for the current `deps`. It is retained when a later request fails, except with a 404. */
   readonly value?: T
   readonly error?: ApiError
   /** Repeats the request immediately. */
   readonly reload: () => void
 }
 
+/** Returns an object whose identity changes whenever one of `deps` does. It labels the results for those values. */
+export const useQuestion = (deps: readonly unknown[]): object => useMemo(() => ({}), deps)
+
+interface Answer<T> {
+  readonly question?: object
+  readonly value?: T
+  readonly error?: ApiError
+}
+
 /**
- * Loads data on mount, whenever `deps` change, and every `everyMs` if given. Pauses while the browser tab is
- * hidden, and retries while the server is unreachable.
+ * Loads data on mount, whenever `deps` change, and every `intervalMs` if given. Pauses while the browser tab is
+ * hidden, and retries while the server is unreachable. It never returns a result for earlier `deps`.
+ *
+ * @param refreshOn values whose change repeats the request, while the last result remains valid
  */
 export function useQuery<T>(
   load: (signal: AbortSignal) => Promise<T>,
   deps: readonly unknown[],
   intervalMs?: number,
+  refreshOn: readonly unknown[] = [],
 ): QueryState<T> {
-  const [state, setState] = useState<{ value?: T; error?: ApiError }>({})
+  const question = useQuestion(deps)
+  const [answer, setAnswer] = useState<Answer<T>>({})
   const loadedAtMs = useRef(0)
   const [revision, setRevision] = useState(0)
-  useEffect(
-    () =>
-      repeat(
-        async (signal) => {
-          const overdue = setTimeout(() => {
-            if (!signal.aborted) setState((last) => ({ ...last, error: noResponse() }))
-          }, OVERDUE_MS)
-          const value = await load(signal).finally(() => clearTimeout(overdue))
-          loadedAtMs.current = Date.now()
-          setState({ value })
-        },
-        (error) => setState(({ value }) => (value === undefined ? { error } : { value, error })),
-        intervalMs,
-      ),
-    [...deps, revision, intervalMs],
-  )
+  const fail = (error: ApiError) =>
+    setAnswer((last) =>
+      last.question === question && error.status !== 404 ? { ...last, error } : { question, error },
+    )
+  const refresh = async (signal: AbortSignal) => {
+    const overdue = setTimeout(() => signal.aborted || fail(noResponse()), OVERDUE_MS)
+    const value = await load(signal).finally(() => clearTimeout(overdue))
+    if (signal.aborted) return
+    loadedAtMs.current = Date.now()
+    setAnswer({ question, value })
+  }
+  useEffect(() => repeat(refresh, fail, intervalMs), [question, ...refreshOn, revision, intervalMs])
   const reload = useCallback(() => setRevision((last) => last + 1), [])
-  const { value, error } = state
-  if (value === undefined || error === undefined) return { ...state, reload }
+  if (answer.question !== question) return { reload }
+  const { value, error } = answer
+  if (value === undefined || error === undefined) return { ...answer, reload }
   const stale = new ApiError(error.code, error.message, error.status, loadedAtMs.current)
   return { value, error: stale, reload }
+}
+
+export interface ActionState {
+  /** Runs an action, and replaces the error of the previous one. It never rejects. */
+  readonly run: (action: () => unknown) => Promise<void>
+  readonly isBusy: boolean
+  readonly error: ApiError | undefined
+}
+
+/** Tracks the actions of a form or of a group of buttons. */
+export function useAction(): ActionState {
+  const [running, setRunning] = useState(0)
+  const [error, setError] = useState<ApiError>()
+  const run = async (action: () => unknown) => {
+    setRunning((last) => last + 1)
+    setError(undefined)
+    try {
+      await action()
+    } catch (thrown) {
+      setError(toApiError(thrown))
+    } finally {
+      setRunning((last) => last - 1)
+    }
+  }
+  return { run, isBusy: running > 0, error }
 }
 
 /** Time in ms after which a pending query is reported. The query continues. */
@@ -195,6 +261,7 @@ export function useFeed<A>(
   const after = useRef<A | undefined>(undefined)
   useEffect(() => {
     after.current = undefined
+    setError(undefined)
   }, deps)
   useEffect(() => {
     if (options.paused) return

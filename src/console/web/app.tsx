@@ -1,7 +1,8 @@
 import { useEffect } from 'preact/hooks'
 import type { About } from '../about.js'
 import { get, useQuery } from './api.js'
-import { ErrorAlert } from './components/display.js'
+import { Confirmations } from './components/confirm-button.js'
+import { Pending } from './components/display.js'
 import { ClusterFaults } from './faults/cluster-faults.js'
 import { useCapture } from './inspector/capture.js'
 import { linkTo, useLocation } from './location.js'
@@ -44,8 +45,9 @@ export function App() {
       </header>
       {/* After a restart, all page state is stale, so the key remounts the page. */}
       <main key={`${page.name}/${about?.sinceMs}`}>
-        {error && !about && <ErrorAlert error={error} />}
-        {about && <page.component place={place} about={about} />}
+        <Confirmations>
+          {about ? <page.component place={place} about={about} /> : <Pending error={error} />}
+        </Confirmations>
       </main>
     </>
   )

@@ -104,7 +104,7 @@ export const noKey: Lab = {
         },
       },
       {
-        narration: `Over time, every partition gets a share. The web server produces ${MANY.toLocaleString('en-US')} more clicks.`,
+        narration: `Over time, every partition gets a share. The web server produces ${MANY.toLocaleString('en-US')} more clicks. The chart counts only these.`,
         consolePage: `topics/${TOPIC}`,
         run: async () => {
           const before = await counted()

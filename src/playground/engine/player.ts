@@ -28,6 +28,7 @@ export class Player {
   #mode: 'playing' | 'paused' | 'stepping' | 'idle' = 'playing'
   #speed = SPEEDS.narrated
   #isHidden = false
+  #isWoken = false
   #caption: Caption | undefined
   /** Requests that occurred together with the last step's request, for the next steps. */
   #backlog: RequestEvent[] = []
@@ -57,6 +58,7 @@ export class Player {
   }
 
   play(): void {
+    this.#isWoken = false
     this.#backlog = []
     this.#apply('playing')
   }
@@ -71,7 +73,14 @@ export class Player {
   }
 
   wake(): void {
-    if (this.#mode === 'idle') this.play()
+    if (this.#mode !== 'idle') return
+    this.play()
+    this.#isWoken = true
+  }
+
+  /** Stops a clock that runs only because of {@link wake}. */
+  rest(): void {
+    if (this.#isWoken && this.#mode === 'playing') this.#apply('idle')
   }
 
   setSpeed(speed: Speed): void {

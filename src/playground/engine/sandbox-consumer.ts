@@ -19,6 +19,8 @@ const MEMBERSHIP = {
   failsWhenFenced: false,
 }
 const HEARTBEAT_MS = 1000
+/** A failed request is retried with each heartbeat, so an older error has ended. */
+const ERROR_MS = 3 * HEARTBEAT_MS
 /** `auto.commit.interval.ms` */
 const COMMIT_MS = 5000
 const FETCH_VERSION = 12
@@ -27,7 +29,8 @@ const PARTITION_MAX_BYTES = 1024 * 1024
 
 /** A classic group member with the range assignor and automatic commits. It continues after any error. */
 export class SandboxConsumer {
-  outcome: Outcome = { text: 'Joining the group' }
+  #progress: Outcome = { text: 'Joining the group' }
+  #failure: { readonly outcome: Outcome; readonly atMs: number } | undefined
   readonly #membership: ClassicMembership
   readonly #leaders: LeaderCache
   readonly #loop: Promise<void>
@@ -49,6 +52,12 @@ export class SandboxConsumer {
     this.#membership = new ClassicMembership({ ...MEMBERSHIP, groupId }, brokers)
     this.#leaders = new LeaderCache(fetcher)
     this.#loop = this.#run()
+  }
+
+  /** Its last progress, or an error for as long as that recurs. */
+  get outcome(): Outcome {
+    const { outcome, atMs = Number.NEGATIVE_INFINITY } = this.#failure ?? {}
+    return systemClock.monotonicMs() - atMs < ERROR_MS ? outcome! : this.#progress
   }
 
   /** Commits and leaves the group. */
@@ -85,7 +94,7 @@ export class SandboxConsumer {
 
   async #join(): Promise<void> {
     await this.#revoke()
-    this.outcome = { text: 'Joining the group' }
+    this.#progress = { text: 'Joining the group' }
     const metadata = encodeSubscription({
       topics: [TOPIC],
       owned: [],
@@ -109,7 +118,7 @@ export class SandboxConsumer {
       this.#positions.set(partition, Math.max(0, offset))
     }
     this.#mustJoin = false
-    this.outcome = { text: `Assigned ${names.join(', ') || 'no partitions'}` }
+    this.#progress = { text: `Assigned ${names.join(', ') || 'no partitions'}` }
   }
 
   async #revoke(): Promise<void> {
@@ -159,12 +168,13 @@ export class SandboxConsumer {
     for (const at of batchesOf(records)) {
       const offset = lastOffset(records, at)
       positions.set(partition, offset + 1)
-      this.outcome = { text: `Received ${name}, offset ${offset}` }
+      this.#progress = { text: `Received ${name}, offset ${offset}` }
     }
   }
 
   readonly #fail = (error: unknown): void => {
     this.#leaders.invalidate()
-    this.outcome = { text: describeError(error), isError: true }
+    const outcome = { text: describeError(error), isError: true }
+    this.#failure = { outcome, atMs: systemClock.monotonicMs() }
   }
 }

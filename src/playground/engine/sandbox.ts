@@ -5,7 +5,7 @@ import { systemRandom } from '../../env/random.js'
 import { systemClock } from '../../env/time/clock.js'
 import type { TestCluster } from '../../harness/test-cluster.js'
 import type { LabClusterOptions } from '../../labs/stage.js'
-import { LIMITS, type Publish, type SandboxCommand } from '../messages.js'
+import { LIMITS, type Outcome, type Publish, type SandboxCommand } from '../messages.js'
 import { describeError } from './describe-error.js'
 import { SandboxConsumer } from './sandbox-consumer.js'
 import { SandboxProducer } from './sandbox-producer.js'
@@ -79,18 +79,33 @@ export class Sandbox {
       brokers: this.cluster.brokers.length,
       topic: this.#topic.state,
       producers: [...this.#producers].map(([name, { config, outcome }]) => {
-        return { name, outcome, ...config }
+        return { name, outcome: this.#named(outcome), ...config }
       }),
       groups: [...this.#groups].map((group) => ({
         name: group,
-        consumers: this.#membersOf(group).map(([name, { outcome }]) => ({ name, outcome })),
+        consumers: this.#membersOf(group).map(([name, { outcome }]) => ({
+          name,
+          outcome: this.#named(outcome),
+        })),
       })),
       pending: this.#pending,
-      error: this.#error,
+      error: this.#error && this.#withBrokerNames(this.#error),
     }
     const json = JSON.stringify(sandbox)
     if (json !== this.#reported) this.publish({ sandbox })
     this.#reported = json
+  }
+
+  #named<O extends Outcome | undefined>(outcome: O): O {
+    return outcome && { ...outcome, text: this.#withBrokerNames(outcome.text) }
+  }
+
+  /** The ports exist only inside the worker, so a learner knows a broker by its name. */
+  #withBrokerNames(text: string): string {
+    return text.replace(/[\w.]+:(\d+)\b/g, (address, port: string) => {
+      const broker = this.cluster.brokers.find((each) => each.address.endsWith(`:${port}`))
+      return broker === undefined ? address : `broker ${broker.nodeId}`
+    })
   }
 
   async #execute(command: SandboxCommand): Promise<unknown> {
@@ -147,7 +162,10 @@ export class Sandbox {
     requireBelowLimit('groups', this.#groups.size)
     const group = GROUP_NAMES.find((name) => !this.#groups.has(name))!
     this.#groups.add(group)
-    await this.#addConsumer(group)
+    await this.#addConsumer(group).catch((error: unknown) => {
+      this.#groups.delete(group)
+      throw error
+    })
   }
 
   async #addConsumer(group: string): Promise<void> {

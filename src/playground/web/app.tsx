@@ -33,21 +33,24 @@ function useLinkedActivity(place: ConsoleLocation): Activity {
   return activity.current
 }
 
-/** Runs the location's activity. The last unfinished lab is suspended until the learner returns to it. */
+/** Runs the location's activity. The sandbox and the last unfinished lab are suspended until the learner returns. */
 function useActivity(place: ConsoleLocation) {
   const { page } = place
   const activity = useLinkedActivity(place)
   const [restarts, setRestarts] = useState(0)
   const run = `${restarts}${linkOf(activity)}`
-  const engines = useRef<{ running?: Engine; suspended?: Engine | undefined }>({}).current
+  const engines = useRef<Partial<Record<'running' | 'sandbox' | 'lab', Engine | undefined>>>(
+    {},
+  ).current
   const engine = useMemo(() => {
-    const { running, suspended } = engines
+    const { running } = engines
     const isOther = running?.activity.lab !== activity.lab
+    const suspended = engines[kindOf(activity)]
     const resumes = isOther && suspended && linkOf(suspended.activity) === linkOf(activity)
-    if (resumes) engines.suspended = undefined
+    if (resumes) engines[kindOf(activity)] = undefined
     if (isOther && running && isUnfinished(running)) {
-      engines.suspended?.close()
-      engines.suspended = running
+      engines[kindOf(running.activity)]?.close()
+      engines[kindOf(running.activity)] = running
       running.send({ type: 'hidden', isHidden: true })
     } else running?.close()
     engines.running = resumes ? suspended : new Engine(activity)
@@ -64,8 +67,12 @@ function useActivity(place: ConsoleLocation) {
   return { engine, run, restart: () => setRestarts(restarts + 1) }
 }
 
-const isUnfinished = ({ state: { lab } }: Engine): boolean =>
-  lab?.status === 'running' || (lab?.status === 'ready' && lab.results.length > 0)
+const kindOf = ({ lab }: Activity): 'sandbox' | 'lab' => (lab === undefined ? 'sandbox' : 'lab')
+
+const isUnfinished = ({ activity, state: { lab } }: Engine): boolean =>
+  kindOf(activity) === 'sandbox' ||
+  lab?.status === 'running' ||
+  (lab?.status === 'ready' && lab.results.length > 0)
 
 export function App() {
   const place = useLocation()

@@ -1,8 +1,10 @@
 import { useEffect } from 'preact/hooks'
 import type { About } from '../../console/about.js'
 import { get, useQuery } from '../../console/web/api.js'
-import { ErrorAlert } from '../../console/web/components/display.js'
+import { Confirmations } from '../../console/web/components/confirm-button.js'
+import { QueryStatus } from '../../console/web/components/display.js'
 import { Diagram } from '../../console/web/diagram/diagram.js'
+import { ClusterFaults } from '../../console/web/faults/cluster-faults.js'
 import { type ConsoleLocation, linkTo } from '../../console/web/location.js'
 import { type Page, pages } from '../../console/web/pages.js'
 import type { LabOutline } from '../messages.js'
@@ -23,6 +25,14 @@ export function ClusterView({ engine, place, lab }: ViewProps & { lab: LabOutlin
   const hasFailed = useEngine(engine, ({ failure }) => failure !== undefined)
   const page = OTHER_PAGES.find(({ name }) => name === place.page)
   const linked = place.page === 'diagram' ? place.query.topics?.split(',') : undefined
+  // The cluster records the diagram's events only while they are requested.
+  const query = { topics: lab?.topics?.join() || undefined }
+  const isBehindPage = isReady && page !== undefined
+  useQuery(
+    async (signal) => isBehindPage && get('api/diagram', { query, signal }),
+    [isBehindPage],
+    POLL_MS,
+  )
   return (
     <div class="cluster-view">
       <nav aria-label="Views of the cluster">
@@ -73,7 +83,9 @@ function ConsolePage({ engine, place, page }: ViewProps & { page: Page }) {
   const status = useEngine(engine, ({ lab }) => lab?.status)
   const sendsRequests = !['inspector', 'reference'].includes(page.name)
   useEffect(() => {
-    if (sendsRequests) engine.send({ type: 'wake' })
+    if (!sendsRequests) return
+    engine.send({ type: 'wake' })
+    return () => engine.send({ type: 'rest' })
   }, [status])
   return (
     <>
@@ -85,8 +97,9 @@ function ConsolePage({ engine, place, page }: ViewProps & { page: Page }) {
       {status === 'ready' && engine.state.lab?.results.length === 0 && sendsRequests && (
         <p class="explained">This lab has a new cluster. Run its steps to create the data.</p>
       )}
-      {error && <ErrorAlert error={error} />}
-      {about && <page.component place={place} about={about} />}
+      <QueryStatus value={about} error={error} />
+      {about && <ClusterFaults faults={about.faults.filter(({ kind }) => kind === 'injected')} />}
+      <Confirmations>{about && <page.component place={place} about={about} />}</Confirmations>
     </>
   )
 }

@@ -1,5 +1,5 @@
 import { useEffect, useRef, useState } from 'preact/hooks'
-import { post, useQuery } from '../../console/web/api.js'
+import { post, postQuery, useQuery } from '../../console/web/api.js'
 import { Dialog } from '../../console/web/components/dialog.js'
 import { Tabs } from '../../console/web/components/tabs.js'
 import type { JsonObject } from '../../console/web/inspector/body.js'
@@ -47,7 +47,7 @@ function FrameEditor({ sent: original, exercise }: SentProps) {
   const [tab, setTab] = useState<'bytes' | 'fields'>('bytes')
   const [reply, setReply] = useState<Partial<EditorOutput>>({})
   const { value } = useQuery(
-    (signal) => post<EditorOutput>(EDITOR_PATH, { hex }, { signal }),
+    (signal) => postQuery<EditorOutput>(EDITOR_PATH, { hex }, { signal }),
     [hex],
   )
   // The previous annotation stays until the next one arrives, so that the input keeps its focus.

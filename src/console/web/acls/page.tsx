@@ -1,7 +1,8 @@
 import { useState } from 'preact/hooks'
-import type { AclList, AclRow } from '../../acls.js'
+import type { AclRow } from '../../acl-search.js'
+import type { AclList } from '../../acls.js'
 import { get, useQuery } from '../api.js'
-import { EmptyState, ErrorAlert, Tag } from '../components/display.js'
+import { EmptyState, QueryStatus, Tag } from '../components/display.js'
 import { SearchField } from '../components/form.js'
 import { type Column, Table } from '../components/table.js'
 
@@ -29,20 +30,19 @@ const columns: readonly Column<AclRow>[] = [
 
 export function AclsPage() {
   const [filter, setFilter] = useState('')
-  const { value, error } = useQuery((signal) => get<AclList>('api/acls', { signal }), [], POLL_MS)
-  if (value === undefined) return error ? <ErrorAlert error={error} /> : null
-  if (value.acls.length === 0)
+  const { value, error } = useQuery(
+    (signal) => get<AclList>('api/acls', { query: { search: filter }, signal }),
+    [filter],
+    POLL_MS,
+  )
+  if (value?.total === 0 && filter === '' && !error)
     return (
       <>
         <h1>ACLs</h1>
         <NoAcls isEnabled={value.isEnabled} />
       </>
     )
-  const terms = filter.toLowerCase().split(' ')
-  const shown = value.acls.filter((acl) => {
-    const text = Object.values(acl).join(' ').toLowerCase()
-    return terms.every((term) => text.includes(term))
-  })
+  const shown = value?.acls ?? []
   return (
     <>
       <div class="tools">
@@ -53,11 +53,16 @@ export function AclsPage() {
           onValue={setFilter}
         />
       </div>
-      {error && <ErrorAlert error={error} />}
-      {shown.length === 0 ? (
+      <QueryStatus value={value} error={error} />
+      {value?.total === 0 ? (
         <EmptyState title={`No ACLs match "${filter}"`} />
       ) : (
         <Table label="ACLs" columns={columns} count={shown.length} rowAt={(at) => shown[at]} />
+      )}
+      {value && value.total > shown.length && (
+        <small>
+          Showing the first {shown.length} of {value.total}. The filter covers all of them.
+        </small>
       )}
     </>
   )

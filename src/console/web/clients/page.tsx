@@ -1,7 +1,7 @@
 import { shellQuote } from '../../../util/shell-quote.js'
 import type { ClientsOverview } from '../../clients/clients.js'
 import { get, useQuery } from '../api.js'
-import { EmptyState, ErrorAlert, InlineMarkdown } from '../components/display.js'
+import { EmptyState, ErrorAlert, InlineMarkdown, Pending } from '../components/display.js'
 import { CaptureGaps } from '../inspector/capture.js'
 import type { PageProps } from '../location.js'
 import { linkTo } from '../location.js'
@@ -18,7 +18,7 @@ export function ClientsPage({ about }: PageProps) {
     [],
     POLL_MS,
   )
-  if (value === undefined) return error ? <ErrorAlert error={error} /> : null
+  if (value === undefined) return <Pending error={error} />
   const { clients, brokers, gaps, isCut } = value
   return (
     <>

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks'
 import type { MetadataEntry } from '../../cluster/metadata-log.js'
-import { ErrorAlert, PropertyList } from '../components/display.js'
+import { Pending, PropertyList } from '../components/display.js'
 import { Checkbox, SearchField } from '../components/form.js'
 import { formatTime } from '../components/format.js'
 import { Split } from '../components/split.js'
@@ -24,7 +24,7 @@ export function MetadataLogView() {
   const [filter, setFilter] = useState('')
   const [idle, setIdle] = useState(false)
   const [selected, setSelected] = useState<number>()
-  const { records, hasOlder, showOlder, error } = useMetadataLog(filter, idle)
+  const { records, isLoaded, hasOlder, showOlder, error } = useMetadataLog(filter, idle)
   // Newest first.
   const rowAt = (index: number) => records[records.length - 1 - index]
   const index = records.findIndex(({ offset }) => offset === selected)
@@ -42,7 +42,7 @@ export function MetadataLogView() {
           Load older
         </button>
       </div>
-      {error && <ErrorAlert error={error} />}
+      {(error || !isLoaded) && <Pending error={error} />}
       <Split label="Metadata records and details" first={62}>
         <Table
           label="Metadata records"

@@ -2,7 +2,7 @@ import { useState } from 'preact/hooks'
 import type { PartitionQuery } from '../../cluster/overview.js'
 import type { ClusterState } from '../../cluster/routes.js'
 import { get, useQuery } from '../api.js'
-import { ErrorAlert, PropertyList, Tag } from '../components/display.js'
+import { ErrorAlert, Pending, PropertyList, Tag } from '../components/display.js'
 import { formatNumber } from '../components/format.js'
 import { Tabs } from '../components/tabs.js'
 import type { PageProps } from '../location.js'
@@ -17,17 +17,28 @@ const POLL_MS = 1000
 export function ClusterPage({ place, about }: PageProps) {
   const [query, setQuery] = useState<PartitionQuery>({})
   const { value: cluster, error } = useQuery(
-    (signal) => get<ClusterState>('api/cluster', { query: { ...query }, signal }),
-    [query],
+    async (signal) => ({
+      ...(await get<ClusterState>('api/cluster', { query: { ...query }, signal })),
+      query,
+    }),
+    // Only the list of partitions depends on the query.
+    [],
     POLL_MS,
+    [query],
   )
-  if (cluster === undefined) return error ? <ErrorAlert error={error} /> : null
-  const { underReplicated, withoutLeader, quorumProblem, hasMetadataLog } = cluster
+  if (cluster === undefined) return <Pending error={error} />
+  const { quorumProblem, hasMetadataLog } = cluster
   const views = {
     nodes: ['Nodes', () => <NodesView cluster={cluster} faults={about.faults} />],
     partitions: [
       'Partitions',
-      () => <PartitionsView cluster={cluster} query={query} onQuery={setQuery} />,
+      () => (
+        <PartitionsView
+          cluster={isSameFilter(cluster.query, query) ? cluster : undefined}
+          query={query}
+          onQuery={setQuery}
+        />
+      ),
     ],
     settings: ['Configuration', () => <SettingsView brokers={cluster.brokers} />],
     decisions: ['Metadata log', () => <MetadataLogView />],
@@ -39,24 +50,7 @@ export function ClusterPage({ place, about }: PageProps) {
   const selected = shown.find((name) => name === place.path[0]) ?? 'nodes'
   return (
     <>
-      <header class="cluster-head">
-        <h1>Cluster</h1>
-        <PropertyList
-          of={[
-            ['Partitions', formatNumber(cluster.partitionCount)],
-            [
-              'Offline partitions',
-              withoutLeader > 0 ? <Tag tone="bad">{formatNumber(withoutLeader)}</Tag> : 'none',
-            ],
-            [
-              'Under-replicated partitions',
-              underReplicated > 0 ? <Tag tone="warn">{formatNumber(underReplicated)}</Tag> : 'none',
-            ],
-            ['Active controller', activeController(cluster)],
-            ['Cluster ID', cluster.clusterId],
-          ]}
-        />
-      </header>
+      <Head cluster={cluster} />
       {error && <ErrorAlert error={error} />}
       {quorumProblem && (
         <div class="problem" role="alert">
@@ -74,6 +68,33 @@ export function ClusterPage({ place, about }: PageProps) {
     </>
   )
 }
+
+function Head({ cluster }: { cluster: ClusterState }) {
+  const { underReplicated, withoutLeader } = cluster
+  return (
+    <header class="cluster-head">
+      <h1>Cluster</h1>
+      <PropertyList
+        of={[
+          ['Partitions', formatNumber(cluster.partitionCount)],
+          [
+            'Offline partitions',
+            withoutLeader > 0 ? <Tag tone="bad">{formatNumber(withoutLeader)}</Tag> : 'none',
+          ],
+          [
+            'Under-replicated partitions',
+            underReplicated > 0 ? <Tag tone="warn">{formatNumber(underReplicated)}</Tag> : 'none',
+          ],
+          ['Active controller', activeController(cluster)],
+          ['Cluster ID', cluster.clusterId],
+        ]}
+      />
+    </header>
+  )
+}
+
+const isSameFilter = (a: PartitionQuery, b: PartitionQuery): boolean =>
+  a.topic === b.topic && a.underReplicated === b.underReplicated
 
 function activeController({ quorum, quorumProblem, controllerId }: ClusterState) {
   if (quorumProblem !== undefined) return <Tag tone="bad">unknown</Tag>

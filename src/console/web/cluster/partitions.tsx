@@ -1,5 +1,6 @@
 import type { PartitionQuery, PartitionState } from '../../cluster/overview.js'
 import type { ClusterState } from '../../cluster/routes.js'
+import { Pending } from '../components/display.js'
 import { Checkbox, SearchField } from '../components/form.js'
 import { formatNumber } from '../components/format.js'
 import { ReplicationTag } from '../components/replication-tag.js'
@@ -35,14 +36,15 @@ const columns: readonly Column<PartitionState>[] = [
 ]
 
 interface PartitionsViewProps {
-  readonly cluster: ClusterState
+  /** Undefined until the response to this query has arrived. */
+  readonly cluster: ClusterState | undefined
   readonly query: PartitionQuery
   readonly onQuery: (query: PartitionQuery) => void
 }
 
 /** Shows the leader and in-sync replicas of each partition. */
 export function PartitionsView({ cluster, query, onQuery }: PartitionsViewProps) {
-  const { partitions: shown, matchCount } = cluster
+  const { partitions: shown = [], matchCount = 0 } = cluster ?? {}
   return (
     <>
       <div class="tools">
@@ -57,6 +59,7 @@ export function PartitionsView({ cluster, query, onQuery }: PartitionsViewProps)
           onChecked={(underReplicated) => onQuery({ ...query, underReplicated })}
         />
       </div>
+      {cluster === undefined && <Pending />}
       {shown.length < matchCount && (
         <p class="explained">
           Showing the first {formatNumber(shown.length)} of {formatNumber(matchCount)} partitions.

@@ -2,7 +2,7 @@ import { useState } from 'preact/hooks'
 import type { BrokerView, Setting } from '../../cluster/overview.js'
 import { get, useQuery } from '../api.js'
 import { ConfigValue } from '../components/config-value.js'
-import { ErrorAlert, Tag } from '../components/display.js'
+import { QueryStatus, Tag } from '../components/display.js'
 import { SearchField, Select } from '../components/form.js'
 import { type Column, Table } from '../components/table.js'
 
@@ -53,22 +53,24 @@ export function SettingsView({ brokers }: { brokers: readonly BrokerView[] }) {
       get<{ settings: readonly Setting[] }>(`api/cluster/brokers/${chosen}/settings`, { signal }),
     [chosen],
   )
-  const shown = value?.settings.filter(({ name }) => name.includes(filter)) ?? []
+  // The selected broker can leave the metadata.
+  const ids = [...new Set([...brokers.map(({ nodeId }) => `${nodeId}`), chosen])]
+  const shown = value?.settings.filter(({ name }) => name.includes(filter.trim())) ?? []
   return (
     <>
       <div class="tools">
-        {brokers.length > 1 && (
+        {ids.length > 1 && (
           <Select
             label="Broker"
             hideLabel
             value={chosen}
             onValue={setChosen}
-            options={brokers.map(({ nodeId }) => [`${nodeId}`, `Broker ${nodeId}`] as const)}
+            options={ids.map((id) => [id, `Broker ${id}`] as const)}
           />
         )}
         <SearchField label="Filter by name" value={filter} onValue={setFilter} />
       </div>
-      {error && <ErrorAlert error={error} />}
+      <QueryStatus value={value} error={error} />
       <Table
         label="Broker configuration"
         columns={columns}

@@ -12,6 +12,7 @@ interface LoadedRecords extends MetadataPage {
 interface MetadataLogState {
   /** Sorted by offset. */
   readonly records: readonly MetadataEntry[]
+  readonly isLoaded: boolean
   readonly hasOlder: boolean
   readonly showOlder: () => Promise<void>
   readonly error: ApiError | undefined
@@ -45,11 +46,13 @@ export function useMetadataLog(filter: string, idle: boolean): MetadataLogState 
   const showOlder = async () => {
     const known = found.current!
     const { older, records } = await load({ before: known.older })
+    if (found.current?.queryKey !== known.queryKey) return
     found.current = { ...known, older, records: [...records, ...known.records] }
     reload()
   }
   return {
     records: value?.records ?? [],
+    isLoaded: value !== undefined,
     hasOlder: value?.older !== undefined,
     showOlder,
     error,

@@ -1,4 +1,5 @@
 import type { ComponentChildren } from 'preact'
+import { ErrorCode } from '../../../protocol/errors.js'
 import type { ApiError } from '../api.js'
 import { formatTime } from './format.js'
 
@@ -16,14 +17,23 @@ export const EmptyState = ({
   </div>
 )
 
-export const ErrorAlert = ({ error }: { error: ApiError }) => (
+/** Shows an error's sentence. Kafka's name for the error follows it, for a web search. */
+export const ErrorAlert = ({ error: { code, message, staleSinceMs } }: { error: ApiError }) => (
   <div class="problem" role="alert">
-    <code>{error.code}</code> {error.message}
-    {error.staleSinceMs !== undefined && (
-      <Tag tone="warn">stale: last updated at {formatTime(error.staleSinceMs)}</Tag>
+    {message} {Object.hasOwn(ErrorCode, code) && !message.includes(code) && <code>{code}</code>}
+    {staleSinceMs !== undefined && (
+      <Tag tone="warn">stale: last updated at {formatTime(staleSinceMs)}</Tag>
     )}
   </div>
 )
+
+/** Takes the place of a result that is still loading, or that has failed to load. */
+export const Pending = ({ error }: { error?: ApiError | undefined }) =>
+  error ? <ErrorAlert error={error} /> : <p class="loading">Loading…</p>
+
+/** Shows the state of a query above a table that stays mounted: loading, failed, stale, or nothing. */
+export const QueryStatus = ({ value, error }: { value: unknown; error: ApiError | undefined }) =>
+  value === undefined || error ? <Pending error={error} /> : null
 
 export type Tone = 'plain' | 'accent' | 'good' | 'warn' | 'bad'
 

@@ -1,6 +1,6 @@
 import type { ComponentChildren, TargetedEvent } from 'preact'
-import { useId, useState } from 'preact/hooks'
-import { type ApiError, toApiError } from '../api.js'
+import { useId } from 'preact/hooks'
+import { OUTCOME_UNKNOWN, useAction } from '../api.js'
 import { ErrorAlert } from './display.js'
 
 interface FieldProps {
@@ -13,7 +13,8 @@ interface InputProps extends FieldProps {
   readonly value: string
   readonly onValue: (value: string) => void
   readonly placeholder?: string
-  readonly type?: 'text' | 'number' | 'search' | 'datetime-local'
+  /** A number is a text too, because the commands' parsers read it. */
+  readonly type?: 'text' | 'search'
   readonly required?: boolean
   readonly disabled?: boolean
   /** Suggested values. Other input is also accepted. */
@@ -144,26 +145,18 @@ interface FormProps {
 /** A form that disables its button while submitting and displays any error. */
 export function Form(props: FormProps) {
   const { action, onSubmit, disabled, dangerous, inline, children } = props
-  const [busy, setBusy] = useState(false)
-  const [error, setError] = useState<ApiError>()
-  const submit = async (event: Event) => {
+  const { run, isBusy, error } = useAction()
+  const submit = (event: Event) => {
     event.preventDefault()
-    setBusy(true)
-    setError(undefined)
-    try {
-      await onSubmit()
-    } catch (error) {
-      setError(toApiError(error))
-    } finally {
-      setBusy(false)
-    }
+    if (!disabled && !isBusy) void run(onSubmit)
   }
   return (
-    <form class={inline ? 'inline' : undefined} onSubmit={submit}>
+    <form class={inline ? 'inline' : undefined} aria-busy={isBusy} onSubmit={submit}>
       {children}
       {error && <ErrorAlert error={error} />}
-      <button type="submit" class={dangerous ? 'dangerous' : 'main'} disabled={disabled || busy}>
+      <button type="submit" class={dangerous ? 'dangerous' : 'main'} disabled={disabled || isBusy}>
         {action}
+        {error?.code === OUTCOME_UNKNOWN && ' again'}
       </button>
     </form>
   )

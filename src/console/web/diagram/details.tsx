@@ -11,7 +11,7 @@ import type {
 import type { ExplainedBatch } from '../../log-files/batches.js'
 import { get, useQuery } from '../api.js'
 import { Dialog } from '../components/dialog.js'
-import { ErrorAlert } from '../components/display.js'
+import { ErrorAlert, Pending } from '../components/display.js'
 import { ExchangeView } from '../inspector/details.js'
 import { FrameView } from '../inspector/frame.js'
 
@@ -67,7 +67,7 @@ function RequestBytes({ number }: { number: number }) {
     return detail
   }
   const { value, error } = useQuery(load, [number], isWaiting ? POLL_MS : undefined)
-  if (value === undefined) return error ? <ErrorAlert error={error} /> : null
+  if (value === undefined) return <Pending error={error} />
   return <ExchangeView exchange={value} />
 }
 

@@ -1,7 +1,7 @@
 import { useEffect, useState } from 'preact/hooks'
 import type { DiagramState } from '../../diagram/model.js'
-import { type ApiError, get, toApiError, useQuery } from '../api.js'
-import { ErrorAlert } from '../components/display.js'
+import { get, useAction, useQuery } from '../api.js'
+import { ErrorAlert, QueryStatus } from '../components/display.js'
 import { Activity } from './activity.js'
 import { ClusterMap } from './cluster-map.js'
 import { BytesDialog, type Selected } from './details.js'
@@ -57,21 +57,26 @@ export function Diagram({
     reload,
   } = useQuery(
     (signal) => get<DiagramState>('api/diagram', { query, signal }),
-    [query.topics, query.routine, revision],
+    [query.topics],
     pollMs,
+    [query.routine, revision],
   )
   useEffect(() => pollWhileHidden(query.topics), [query.topics])
-  const [failure, setFailure] = useState<ApiError>()
+  const { run, isBusy, error: failure } = useAction()
   const close = () => select(undefined)
   const onAction = (action: Promise<unknown>) => {
     close()
-    setFailure(undefined)
-    action.then(reload, (thrown) => setFailure(toApiError(thrown)))
+    void run(() => action.finally(reload))
   }
   return (
     <>
-      {error && <ErrorAlert error={error} />}
+      <QueryStatus value={state} error={error} />
       {failure && <ErrorAlert error={failure} />}
+      {isBusy && (
+        <p class="loading" role="status">
+          Waiting for the node to complete the action…
+        </p>
+      )}
       {state && (
         <div class="diagram">
           <div class="dg-layout">

@@ -1,8 +1,9 @@
 import { useState } from 'preact/hooks'
+import { parseFraction, parseMilliseconds } from '../../../util/input-values.js'
 import type { ClusterFault } from '../../cluster/faults.js'
-import { type ApiError, get, post, toApiError, useQuery } from '../api.js'
+import { get, post, useAction, useQuery } from '../api.js'
 import { ConfirmButton } from '../components/confirm-button.js'
-import { ErrorAlert } from '../components/display.js'
+import { ErrorAlert, Pending } from '../components/display.js'
 import { Form, Select, TextField } from '../components/form.js'
 import { linkTo } from '../location.js'
 import { NodeState } from './cluster-faults.js'
@@ -22,27 +23,24 @@ export function BrokersView({ faults }: { faults: readonly ClusterFault[] }) {
     [],
     POLL_MS,
   )
-  const [problem, setProblem] = useState<ApiError>()
-  const perform =
-    (path: string, body = {}) =>
-    async () => {
-      try {
-        await post(path, body)
-        setProblem(undefined)
-      } catch (error) {
-        setProblem(toApiError(error))
-      }
-      reload()
-    }
+  const { run, error: problem } = useAction()
+  const change = (path: string, body?: object) => post(path, body).finally(reload)
+  const perform = (path: string, body?: object) => () => run(() => change(path, body))
   if (error?.code === 'NO_CLUSTER') return <SingleBroker />
-  if (value === undefined) return error ? <ErrorAlert error={error} /> : null
+  if (value === undefined) return <Pending error={error} />
   return (
     <>
       {error && <ErrorAlert error={error} />}
       {problem && <ErrorAlert error={problem} />}
       <ul class="lines" aria-label="Brokers">
         {value.brokers.map((broker) => (
-          <BrokerLine key={broker.nodeId} broker={broker} faults={faults} perform={perform} />
+          <BrokerLine
+            key={broker.nodeId}
+            broker={broker}
+            faults={faults}
+            perform={perform}
+            change={change}
+          />
         ))}
       </ul>
       <p class="explained">
@@ -64,9 +62,16 @@ interface BrokerLineProps {
   readonly broker: Broker
   readonly faults: readonly ClusterFault[]
   readonly perform: (path: string, body?: object) => () => Promise<void>
+  /** Throws its error, for a dialog. */
+  readonly change: (path: string) => Promise<unknown>
 }
 
-function BrokerLine({ broker: { nodeId, address, state }, faults, perform }: BrokerLineProps) {
+function BrokerLine({
+  broker: { nodeId, address, state },
+  faults,
+  perform,
+  change,
+}: BrokerLineProps) {
   const at = `/brokers/${nodeId}`
   const name = `broker ${nodeId}`
   return (
@@ -103,13 +108,23 @@ function BrokerLine({ broker: { nodeId, address, state }, faults, perform }: Bro
           >
             Pause
           </button>
-          <ConfirmButton action="Stop" to={name} onConfirm={perform(`${at}/stop`)}>
-            The broker performs a controlled shutdown, which moves partition leadership to other
-            brokers first. Its data is retained.
+          <ConfirmButton
+            action="Stop"
+            to={name}
+            target={nodeId}
+            onConfirm={() => change(`${at}/stop`)}
+          >
+            Broker {nodeId} performs a controlled shutdown, which moves partition leadership to
+            other brokers first. Its data is retained.
           </ConfirmButton>
-          <ConfirmButton action="Kill" to={name} onConfirm={perform(`${at}/kill`)}>
-            The broker stops immediately, like a killed process. The other nodes detect the failure
-            after a timeout. Its data is retained.
+          <ConfirmButton
+            action="Kill"
+            to={name}
+            target={nodeId}
+            onConfirm={() => change(`${at}/kill`)}
+          >
+            Broker {nodeId} stops immediately, like a killed process. The other nodes detect the
+            failure after a timeout. Its data is retained.
           </ConfirmButton>
         </>
       )}
@@ -122,7 +137,10 @@ function Network({ brokers, reload }: { brokers: readonly Broker[]; reload: () =
   const [delayMs, setDelayMs] = useState('200')
   const [loss, setLoss] = useState('0')
   const degrade = async () => {
-    const link = { delayMs: Number(delayMs), loss: Number(loss) }
+    const link = {
+      delayMs: parseMilliseconds('Added latency', delayMs),
+      loss: parseFraction('Packet loss', loss),
+    }
     await post('/network/degrade', to === '' ? link : { to: Number(to), ...link })
     reload()
   }
@@ -137,7 +155,7 @@ function Network({ brokers, reload }: { brokers: readonly Broker[]; reload: () =
           ...brokers.map(({ nodeId }) => [`${nodeId}`, `broker ${nodeId}`] as const),
         ]}
       />
-      <TextField label="Added latency (ms)" type="number" value={delayMs} onValue={setDelayMs} />
+      <TextField label="Added latency (ms)" value={delayMs} onValue={setDelayMs} />
       <TextField label="Packet loss (0 to 1)" value={loss} onValue={setLoss} />
     </Form>
   )
@@ -146,7 +164,7 @@ function Network({ brokers, reload }: { brokers: readonly Broker[]; reload: () =
 const SingleBroker = () => (
   <>
     <div class="tools">
-      <ConfirmButton action="Restart broker" onConfirm={() => post('/restart')}>
+      <ConfirmButton action="Restart broker" target="broker" onConfirm={() => post('/restart')}>
         The broker shuts down cleanly and restarts on the same port with the same data. Clients
         reconnect.
       </ConfirmButton>

@@ -6,12 +6,16 @@ interface FaultsProps {
   readonly faults: readonly ClusterFault[]
 }
 
-/** Lists the stopped and paused brokers and the network faults. */
+/** Lists the stopped and paused brokers, the network faults and the injected faults. */
 export const ClusterFaults = ({ faults }: FaultsProps) =>
   faults.length === 0 ? null : (
     <p class="cluster-faults" role="status">
       {faults.map(({ text }) => text).join(' ')}{' '}
-      <a href={linkTo(['faults', 'brokers'])}>Manage brokers</a>
+      {faults.some(({ kind }) => kind === 'injected') ? (
+        <a href={linkTo(['faults'])}>Manage faults</a>
+      ) : (
+        <a href={linkTo(['faults', 'brokers'])}>Manage brokers</a>
+      )}
     </p>
   )
 

@@ -36,7 +36,7 @@ export function FaultForm({ known, onAdded }: FaultFormProps) {
       />
       <div class="fault-fields">
         {fieldsOf(kind).map((name) => {
-          const { label, help, type, placeholder, choices, suggestions }: FaultField = FIELDS[name]
+          const { label, help, placeholder, choices, suggestions }: FaultField = FIELDS[name]
           const common = { label, value: values[name], onValue: set(name), ...(help && { help }) }
           if (choices) return <Select key={name} {...common} options={choices} />
           const names = suggestions ?? known[name]
@@ -44,7 +44,6 @@ export function FaultForm({ known, onAdded }: FaultFormProps) {
             <TextField
               key={name}
               {...common}
-              type={type === 'number' ? 'number' : 'text'}
               {...(placeholder && { placeholder })}
               {...(names && { suggestions: names })}
             />
@@ -55,7 +54,7 @@ export function FaultForm({ known, onAdded }: FaultFormProps) {
   )
 }
 
-/** Converts the non-empty form values to the control API's format. */
+/** Converts the non-empty form values to the control API's format. @throws TypeError */
 export function filledValues(
   names: readonly FieldName[],
   values: Readonly<Record<FieldName, string>>,
@@ -64,8 +63,8 @@ export function filledValues(
     names
       .filter((name) => values[name].trim() !== '')
       .map((name) => {
-        const { type }: FaultField = FIELDS[name]
-        return [name, type === 'number' ? Number(values[name]) : values[name].trim()]
+        const { label, parse }: FaultField = FIELDS[name]
+        return [name, parse ? parse(label, values[name]) : values[name].trim()]
       }),
   )
 }

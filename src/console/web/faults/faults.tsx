@@ -1,6 +1,6 @@
 import { useRef, useState } from 'preact/hooks'
-import { get, request, useQuery } from '../api.js'
-import { ErrorAlert } from '../components/display.js'
+import { get, request, useAction, useQuery } from '../api.js'
+import { ErrorAlert, QueryStatus } from '../components/display.js'
 import { formatNumber } from '../components/format.js'
 import { type Column, FitToRows, Table } from '../components/table.js'
 import { EXCLUDE_NODES } from '../inspector/filter.js'
@@ -14,9 +14,8 @@ const NAMES_POLL_MS = 3000
 /** Number of ended faults that stay listed, so that the user can see that they fired. */
 const MAX_ENDED = 10
 
-/** Injects faults and shows how often each has fired. */
-export function FaultsView() {
-  const [isCustomOpen, setCustomOpen] = useState(false)
+/** Polls the active faults, and retains those that have ended. */
+function useFaults() {
   const last = useRef<readonly Fault[]>([])
   const { value, error, reload } = useQuery(
     async (signal) => {
@@ -39,21 +38,29 @@ export function FaultsView() {
     last.current = [fault, ...last.current]
     reload()
   }
+  return { value, error, reload, added }
+}
+
+/** Injects faults and shows how often each has fired. */
+export function FaultsView() {
+  const [isCustomOpen, setCustomOpen] = useState(false)
+  const { value, error, reload, added } = useFaults()
   const { value: known = { clients: [], topics: [] } } = useQuery(knownNames, [], NAMES_POLL_MS)
-  const stop = async (path: string) => {
-    await request('DELETE', path, undefined)
-    reload()
-  }
+  const { run, error: failure } = useAction()
+  const stop = (path: string) => run(() => request('DELETE', path, undefined).finally(reload))
   const faults = value ?? []
   const hasActive = faults.some(({ isActive }) => isActive)
   return (
     <>
-      {error && <ErrorAlert error={error} />}
       <h2>Injected faults</h2>
+      <QueryStatus value={value} error={error} />
+      {failure && <ErrorAlert error={failure} />}
       {faults.length === 0 ? (
-        <p class="explained">
-          No injected faults are active. Node and network faults are managed on the Brokers tab.
-        </p>
+        value && (
+          <p class="explained">
+            No injected faults are active. Node and network faults are managed on the Brokers tab.
+          </p>
+        )
       ) : (
         <>
           <FitToRows rows={faults.length}>

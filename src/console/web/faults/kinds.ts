@@ -1,10 +1,12 @@
 import { ApiKey } from '../../../protocol/api-keys.js'
 import { ErrorCode } from '../../../protocol/errors.js'
+import { parseFraction, parseInteger, parseMilliseconds } from '../../../util/input-values.js'
 
 /** An input of the fault form. */
 export interface FaultField {
   readonly label: string
-  readonly type?: 'number'
+  /** Converts the text of a numeric field. */
+  readonly parse?: (label: string, text: string) => number
   readonly help?: string
   readonly placeholder?: string
   /** Allowed values. Any value is allowed if omitted. */
@@ -17,6 +19,8 @@ export interface FaultField {
 const API_NAMES = Object.keys(ApiKey)
 const ERROR_NAMES = Object.keys(ErrorCode).filter((name) => name !== 'NONE')
 const NAME = 'A name or a /regular expression/.'
+
+const parseCount = (label: string, text: string): number => parseInteger(label, text, { min: 1 })
 
 /** Fields by their control API names. */
 export const FIELDS = {
@@ -32,10 +36,10 @@ export const FIELDS = {
     choices: ['before', 'after'],
     help: 'Before the request is processed, or afterwards, so that only the response is lost.',
   },
-  ms: { label: 'Duration (ms)', type: 'number', initial: '500' },
+  ms: { label: 'Duration (ms)', parse: parseMilliseconds, initial: '500' },
   max: {
     label: 'Maximum version',
-    type: 'number',
+    parse: (label, text) => parseInteger(label, text, { min: -1 }),
     initial: '-1',
     help: '-1 disables the API.',
   },
@@ -45,13 +49,18 @@ export const FIELDS = {
   path: { label: 'Files', placeholder: 'all', help: 'A substring of the file path.' },
   clientId: { label: 'Client ID', placeholder: 'any', help: NAME },
   topic: { label: 'Topic', placeholder: 'any', help: NAME },
-  partition: { label: 'Partition', type: 'number', placeholder: 'any' },
+  partition: { label: 'Partition', parse: parseInteger, placeholder: 'any' },
   group: { label: 'Group', placeholder: 'any' },
   transactionalId: { label: 'Transactional ID', placeholder: 'any' },
-  broker: { label: 'Broker', type: 'number', placeholder: 'any' },
-  times: { label: 'Times to fire', type: 'number', placeholder: 'until stopped', initial: '1' },
-  onCall: { label: 'Only on the nth request', type: 'number', placeholder: 'every request' },
-  probability: { label: 'Probability', type: 'number', placeholder: '1', help: 'From 0 to 1.' },
+  broker: { label: 'Broker', parse: parseInteger, placeholder: 'any' },
+  times: { label: 'Times to fire', parse: parseCount, placeholder: 'until stopped', initial: '1' },
+  onCall: { label: 'Only on the nth request', parse: parseCount, placeholder: 'every request' },
+  probability: {
+    label: 'Probability',
+    parse: parseFraction,
+    placeholder: '1',
+    help: 'From 0 to 1.',
+  },
 } satisfies Readonly<Record<string, FaultField>>
 export type FieldName = keyof typeof FIELDS
 

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks'
-import { type ApiError, post, toApiError } from '../api.js'
+import { post, useAction } from '../api.js'
 import { ConfirmButton } from '../components/confirm-button.js'
 import { ErrorAlert } from '../components/display.js'
 import type { Fault } from './kinds.js'
@@ -30,17 +30,12 @@ export function FaultPresets({
   clients: readonly string[]
   onAdded: (fault: Fault) => void
 }) {
-  const [error, setError] = useState<ApiError>()
-  const [client, setClient] = useState('')
-  const add = async (fault: object) => {
-    try {
-      onAdded(await post<Fault>('/faults', fault))
-      setError(undefined)
-    } catch (error) {
-      setError(toApiError(error))
-    }
-  }
-  const chosen = client || clients[0]
+  const { run, error } = useAction()
+  const [chosen, setClient] = useState<string>()
+  // Other clients come and go, so only the user changes the selection.
+  if (chosen === undefined && clients.length > 0) setClient(clients[0])
+  const inject = async (fault: object) => onAdded(await post<Fault>('/faults', fault))
+  const add = (fault: object) => run(() => inject(fault))
   return (
     <section class="ready-made" aria-label="Fault presets">
       {PRESETS.map(([text, fault]) => (
@@ -55,8 +50,10 @@ export function FaultPresets({
             value={chosen}
             onChange={(event) => setClient(event.currentTarget.value)}
           >
-            {clients.map((each) => (
-              <option key={each}>{each}</option>
+            {[...new Set([...clients, chosen])].sort().map((each) => (
+              <option key={each} value={each}>
+                {each}
+              </option>
             ))}
           </select>
           <button
@@ -72,7 +69,11 @@ export function FaultPresets({
           </button>
         </div>
       )}
-      <ConfirmButton action="Disk full" onConfirm={() => add({ kind: 'diskFull' })}>
+      <ConfirmButton
+        action="Disk full"
+        target="disk"
+        onConfirm={() => inject({ kind: 'diskFull' })}
+      >
         The next write fails and the broker takes its log directory offline, as Apache Kafka does.
         To recover, stop the fault and restart the broker.
       </ConfirmButton>

@@ -1,9 +1,10 @@
 import { useState } from 'preact/hooks'
-import { get, post, request, useQuery } from '../api.js'
+import { get, post, request, useAction, useQuery } from '../api.js'
 import { ConfirmButton } from '../components/confirm-button.js'
-import { ErrorAlert } from '../components/display.js'
+import { ErrorAlert, QueryStatus } from '../components/display.js'
 import { Form, TextField } from '../components/form.js'
 import { formatCount } from '../components/format.js'
+import { mayBeWritten } from '../topics/use-messages.js'
 
 interface Snapshot {
   readonly id: string
@@ -29,38 +30,50 @@ export function TestDataView() {
     (signal) => get<{ snapshots: readonly Snapshot[] }>('/snapshots', { signal }),
     [],
   )
+  const { run, isBusy, error: failure } = useAction()
   const perform = (path: string, message: string) => async () => {
-    await post(path)
-    setStatus(message)
-    reload()
+    setStatus('')
+    await post(path).finally(reload)
+    // This also removes the error of an earlier action.
+    await run(() => setStatus(message))
   }
   const load = async () => {
-    await post('/seed', seed, { mediaType: 'application/yaml' })
+    setStatus('')
+    await post('/seed', seed, {
+      mediaType: 'application/yaml',
+      ifLost: mayBeWritten("the seed's topics"),
+    })
     setStatus('Seed loaded. A reset restores this data.')
   }
   return (
     <>
-      {error && <ErrorAlert error={error} />}
       <div class="tools">
         <ConfirmButton
           action="Reset"
+          target="all data"
           onConfirm={perform('/reset', 'Reset complete. Clients stay connected.')}
         >
           All topics, records, groups and transactions are deleted, and any seeds are loaded again.
           Clients stay connected. You can undo the reset.
         </ConfirmButton>
-        <Form
-          inline
+        <ConfirmButton
           action="Undo the last reset"
-          onSubmit={perform('/reset/undo', 'Reset undone.')}
-        />
-        <Form
-          inline
-          action="Take a snapshot"
-          onSubmit={perform('/snapshots', 'Snapshot created.')}
-        />
+          target="all data"
+          onConfirm={perform('/reset/undo', 'Reset undone.')}
+        >
+          The data from before the last reset replaces the current data.
+        </ConfirmButton>
+        <button
+          type="button"
+          disabled={isBusy}
+          onClick={() => run(perform('/snapshots', 'Snapshot created.'))}
+        >
+          Take a snapshot
+        </button>
         <span aria-live="polite">{status}</span>
       </div>
+      {failure && <ErrorAlert error={failure} />}
+      <QueryStatus value={value} error={error} />
       {value && value.snapshots.length > 0 && (
         <Snapshots snapshots={value.snapshots} perform={perform} reload={reload} />
       )}
@@ -100,13 +113,20 @@ function Snapshots({ snapshots, perform, reload }: SnapshotsProps) {
           <ConfirmButton
             action="Restore"
             to={`snapshot ${id}`}
+            target={id}
             onConfirm={perform(`/snapshots/${id}/restore`, `Snapshot ${id} restored.`)}
           >
-            The contents of the snapshot replace the current data.
+            The contents of snapshot {id} replace the current data.
           </ConfirmButton>
-          <button type="button" aria-label={`Delete snapshot ${id}`} onClick={() => remove(id)}>
-            Delete
-          </button>
+          <ConfirmButton
+            action="Delete"
+            to={`snapshot ${id}`}
+            target={id}
+            onConfirm={() => remove(id)}
+          >
+            Snapshot {id} and its copy of the records will be deleted. The current data is not
+            affected.
+          </ConfirmButton>
         </li>
       ))}
     </ul>

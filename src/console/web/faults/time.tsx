@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks'
-import { get, post, useQuery } from '../api.js'
-import { ErrorAlert } from '../components/display.js'
+import { parseMilliseconds } from '../../../util/input-values.js'
+import { get, post, useAction, useQuery } from '../api.js'
+import { ErrorAlert, Pending } from '../components/display.js'
 import { Form, TextField } from '../components/form.js'
 
 const POLL_MS = 1000
@@ -19,13 +20,16 @@ export function TimeView() {
     error,
     reload,
   } = useQuery((signal) => get<Clock>('/clock', { signal }), [], POLL_MS)
-  if (clock === undefined) return error ? <ErrorAlert error={error} /> : null
-  const advance = async (advance: string) => {
-    await post('/clock', { advance })
+  const { run, error: failure } = useAction()
+  if (clock === undefined) return <Pending error={error} />
+  const advance = async (duration: string) => {
+    await post('/clock', { advance: parseMilliseconds('Duration', duration) })
     reload()
   }
   return (
     <>
+      {error && <ErrorAlert error={error} />}
+      {failure && <ErrorAlert error={failure} />}
       <p class="clock">
         <time>{clock.now.replace('T', ' ').replace('Z', '')}</time> <small>UTC</small>
       </p>
@@ -38,7 +42,7 @@ export function TimeView() {
           </p>
           <div class="tools">
             {STEPS.map((each) => (
-              <button type="button" key={each} onClick={() => advance(each)}>
+              <button type="button" key={each} onClick={() => run(() => advance(each))}>
                 + {each}
               </button>
             ))}

@@ -42,6 +42,7 @@ export function Assignment({ group, reload }: { group: GroupDetail; reload: () =
           <ConfirmButton
             action="Remove"
             to={member.clientId}
+            target={member.memberId}
             onConfirm={() => remove(member.memberId)}
           >
             The group rebalances without {member.clientId}. If the client is still running, it

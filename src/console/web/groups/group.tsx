@@ -8,7 +8,7 @@ import type { DiagnosedGroup } from '../../groups/routes.js'
 import { type ApiError, get, request, useQuery } from '../api.js'
 import { ProblemCard } from '../clients/problems.js'
 import { ConfirmButton } from '../components/confirm-button.js'
-import { EmptyState, ErrorAlert } from '../components/display.js'
+import { EmptyState, ErrorAlert, Pending } from '../components/display.js'
 import { Findings } from '../components/findings.js'
 import { formatCount } from '../components/format.js'
 import { Tabs } from '../components/tabs.js'
@@ -33,13 +33,13 @@ export function GroupView({ groupId, tab }: { groupId: string; tab: string | und
     error,
     reload,
   } = useQuery((signal) => get<DiagnosedGroup>(pathOf(groupId), { signal }), [groupId], POLL_MS)
-  if (group === undefined) return error ? <NoGroup groupId={groupId} error={error} /> : null
+  if (group === undefined) return error ? <NoGroup groupId={groupId} error={error} /> : <Pending />
   const shown = group.problems.flatMap(({ findings }) => findings.map(({ text }) => text))
   const tabs = tabsOf(group)
   const selected = tabs.find(([name]) => name === tab)?.[0] ?? 'members'
   return (
     <>
-      <Head group={group} reload={reload} />
+      <Head key={groupId} group={group} reload={reload} />
       {error && <ErrorAlert error={error} />}
       {group.problems.map((problem) => (
         <ProblemCard key={problem.id} problem={problem} />
@@ -123,7 +123,15 @@ function Head({ group, reload }: { group: DiagnosedGroup; reload: () => void }) 
         <button type="button" onClick={() => setResetting(true)}>
           Reset offsets
         </button>
-        <ConfirmButton action="Delete group" onConfirm={remove}>
+        <ConfirmButton
+          action="Delete group"
+          target={`${groupId}/${members.length > 0}`}
+          obstacle={
+            members.length > 0 &&
+            `Group ${groupId} has active members. Stop them first: ${members.map(({ clientId }) => clientId).join(', ')}`
+          }
+          onConfirm={remove}
+        >
           The {type === 'share' ? 'delivery state' : 'committed offsets'} of {groupId} will be
           deleted. Its consumers then start at the position set by{' '}
           <code>{type === 'share' && 'share.'}auto.offset.reset</code>.

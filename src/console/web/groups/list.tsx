@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks'
 import type { GroupSummary, GroupsOverview } from '../../groups/overview.js'
 import { get, useQuery } from '../api.js'
-import { EmptyState, ErrorAlert, InlineMarkdown } from '../components/display.js'
+import { EmptyState, InlineMarkdown, QueryStatus } from '../components/display.js'
 import { SearchField } from '../components/form.js'
 import { formatNumber } from '../components/format.js'
 import { GlossaryText } from '../components/glossary-text.js'
@@ -68,13 +68,14 @@ export function GroupList() {
   const [all, setAll] = useState(false)
   const [selected, setSelected] = useState(-1)
   const { value, error } = useQuery(
-    (signal) => get<GroupsOverview>('api/groups', { query: { filter, all }, signal }),
-    [filter, all],
+    (signal) =>
+      get<GroupsOverview>('api/groups', { query: { filter: filter.trim(), all }, signal }),
+    [filter],
     POLL_MS,
+    [all],
   )
-  if (value === undefined) return error ? <ErrorAlert error={error} /> : null
-  const { groups, total, isCoordinatorMissing } = value
-  if (total === 0 && !error && !isCoordinatorMissing) {
+  const { groups = [], total, omitted = 0, isCoordinatorMissing } = value ?? {}
+  if (total === 0 && filter === '' && !error && !isCoordinatorMissing) {
     return (
       <EmptyState title="No groups yet">
         <p>
@@ -90,7 +91,7 @@ export function GroupList() {
         <h1>Groups</h1>
         <SearchField label="Filter by group ID" value={filter} onValue={setFilter} />
       </div>
-      {error && <ErrorAlert error={error} />}
+      <QueryStatus value={value} error={error} />
       {isCoordinatorMissing && (
         <div class="problem" role="alert">
           A group coordinator is unavailable, so its groups are not listed.
@@ -110,6 +111,11 @@ export function GroupList() {
       <small>
         <GlossaryText text="The lag of a consumer group is the distance from its committed offsets to the ends of the partitions." />
       </small>
+      {omitted > 0 && (
+        <small>
+          {formatNumber(omitted)} more groups are not shown. Filter the list to find them.
+        </small>
+      )}
       {groups.some(({ members }) => members === undefined) && (
         <small>
           Members and lag are not shown for every group. Filter or sort the list to see more.

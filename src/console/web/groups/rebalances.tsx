@@ -2,7 +2,7 @@ import { useState } from 'preact/hooks'
 import type { Rebalance } from '../../../observe/diagnosis/evidence/rebalance.js'
 import type { CaptureGap } from '../../../traffic/capture/exchange.js'
 import { get, useQuery } from '../api.js'
-import { EmptyState, ErrorAlert } from '../components/display.js'
+import { EmptyState, Pending } from '../components/display.js'
 import { formatDuration, formatTime } from '../components/format.js'
 import { CaptureGaps } from '../inspector/capture.js'
 import { Sequence } from './sequence.js'
@@ -21,7 +21,7 @@ export function Rebalances({ groupId }: { groupId: string }) {
     [groupId],
     POLL_MS,
   )
-  if (value === undefined) return error ? <ErrorAlert error={error} /> : null
+  if (value === undefined) return <Pending error={error} />
   const { rebalances, gaps } = value
   const shown = rebalances.find(({ id }) => id === chosen) ?? rebalances[0]
   if (shown === undefined) {

@@ -1,7 +1,9 @@
 import { useState } from 'preact/hooks'
 import type { GroupDetail } from '../../../observe/diagnosis/evidence/group-detail.js'
-import type { ResetStep } from '../../groups/reset.js'
-import { post } from '../api.js'
+import { parseTime } from '../../../record-io/values/position-text.js'
+import { parseInteger, parsePartitions } from '../../../util/input-values.js'
+import type { ResetPlan, ResetStep } from '../../groups/reset.js'
+import { type ApiError, post, postQuery, useQuestion } from '../api.js'
 import { Dialog } from '../components/dialog.js'
 import { Form, Select, TextField } from '../components/form.js'
 import { formatTimestamp, formatZone } from '../components/format.js'
@@ -31,27 +33,22 @@ export function ResetDialog({ group, topics, onClose, onDone }: ResetDialogProps
   const [to, setTo] = useState<Target>('earliest')
   const [offset, setOffset] = useState('0')
   const [time, setTime] = useState('')
-  const [steps, setSteps] = useState<readonly ResetStep[]>()
-  const changed =
-    <T,>(set: (value: T) => void) =>
-    (value: T) => {
-      setSteps(undefined)
-      set(value)
-    }
-  const send = (what: 'plan' | 'reset') =>
-    post<{ steps: readonly ResetStep[] }>(`api/groups/${encodeURIComponent(groupId)}/${what}`, {
-      topic,
-      to,
-      ...(partitions.trim() !== '' && { partitions: partitions.split(/[\s,]+/).map(Number) }),
-      ...(to === 'offset' && { offset: Number(offset) }),
-      ...(to === 'time' && { timestampMs: new Date(time).getTime() }),
-    })
+  const [preview, setPreview] = useState<{ question: object; plan: ResetPlan }>()
+  const question = useQuestion([topic, partitions, to, offset, time])
+  const plan = preview?.question === question ? preview.plan : undefined
+  const steps = plan?.steps
+  const path = `api/groups/${encodeURIComponent(groupId)}`
   const submit = async () => {
-    if (steps === undefined) {
-      setSteps((await send('plan')).steps)
+    if (plan === undefined) {
+      const body = planRequest({ topic, partitions, to, offset, time })
+      setPreview({ question, plan: await postQuery<ResetPlan>(`${path}/plan`, body) })
       return
     }
-    await send('reset')
+    const changes = plan.steps.map(({ partition, from, to }) => ({ partition, from, to }))
+    await post(`${path}/reset`, { ...plan, steps: changes }).catch((error: ApiError) => {
+      if (error.code === 'TARGET_CHANGED') setPreview(undefined)
+      throw error
+    })
     onDone()
   }
   return (
@@ -67,28 +64,33 @@ export function ResetDialog({ group, topics, onClose, onDone }: ResetDialogProps
             {members.map(({ clientId }) => clientId).join(', ')}.
           </p>
         )}
-        <TextField
-          label="Topic"
-          value={topic}
-          onValue={changed(setTopic)}
-          suggestions={topics}
-          required
-        />
+        <TextField label="Topic" value={topic} onValue={setTopic} suggestions={topics} required />
         <TextField
           label="Partitions"
-          placeholder="all, or a list such as 0, 2"
+          placeholder="all, or a list such as 0, 2 or 0-2"
           value={partitions}
-          onValue={changed(setPartitions)}
+          onValue={setPartitions}
         />
-        <Select label="Reset to" value={to} onValue={changed(setTo)} options={TARGETS} />
-        {to === 'offset' && <Offset value={offset} onValue={changed(setOffset)} />}
-        {to === 'time' && <Time value={time} onValue={changed(setTime)} />}
+        <Select label="Reset to" value={to} onValue={setTo} options={TARGETS} />
+        {to === 'offset' && <Offset value={offset} onValue={setOffset} />}
+        {to === 'time' && <Time value={time} onValue={setTime} />}
         {steps && <Steps steps={steps} />}
         <Warnings warnings={steps?.flatMap(({ warning }) => warning ?? []) ?? []} />
       </Form>
     </Dialog>
   )
 }
+
+/** @throws TypeError */
+const planRequest = (form: Record<'topic' | 'partitions' | 'to' | 'offset' | 'time', string>) => ({
+  topic: form.topic.trim(),
+  to: form.to,
+  ...(form.partitions.trim() !== '' && {
+    partitions: parsePartitions('Partitions', form.partitions),
+  }),
+  ...(form.to === 'offset' && { offset: parseInteger('Offset', form.offset) }),
+  ...(form.to === 'time' && { timestampMs: parseTime('Time', form.time, Date.now()) }),
+})
 
 interface TargetFieldProps {
   readonly value: string
@@ -99,14 +101,13 @@ const Offset = (props: TargetFieldProps) => (
   <TextField
     {...props}
     label="Offset"
-    type="number"
     help="An offset that is out of range is adjusted to the earliest or latest offset."
     required
   />
 )
 
-function zoneOf(time: string): string {
-  const zone = formatZone(time === '' ? Date.now() : new Date(time).getTime())
+function localZone(): string {
+  const zone = formatZone(Date.now())
   return zone === 'Z' ? 'UTC' : `UTC${zone}`
 }
 
@@ -114,8 +115,8 @@ const Time = (props: TargetFieldProps) => (
   <TextField
     {...props}
     label="Time"
-    type="datetime-local"
-    help={`Resets to the first record at or after this time. The time zone is ${zoneOf(props.value)}.`}
+    placeholder="1h ago, 15:14:30 or 2026-01-31 14:30"
+    help={`Resets to the first record at or after this time. A time without a zone is local, currently ${localZone()}.`}
     required
   />
 )

@@ -1,7 +1,7 @@
 import type { GroupDetail } from '../../../observe/diagnosis/evidence/group-detail.js'
 import type { ShareRecordRow } from '../../groups/share-records.js'
 import { get, useQuery } from '../api.js'
-import { EmptyState, ErrorAlert, Tag, type Tone } from '../components/display.js'
+import { EmptyState, Pending, Tag, type Tone } from '../components/display.js'
 import { type Column, Table } from '../components/table.js'
 import { linkTo } from '../location.js'
 
@@ -37,7 +37,7 @@ function RecordTable({ group: { groupId, members } }: { group: GroupDetail }) {
     [groupId],
     POLL_MS,
   )
-  if (value === undefined) return error ? <ErrorAlert error={error} /> : null
+  if (value === undefined) return <Pending error={error} />
   const { records } = value
   if (records.length === 0) {
     return (

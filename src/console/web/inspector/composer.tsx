@@ -4,7 +4,7 @@ import type { ExchangeDetail } from '../../../traffic/capture/views.js'
 import type { ClusterOverview } from '../../cluster/overview.js'
 import type { ApiSummary } from '../../reference/views.js'
 import { ApiError, get, post, useQuery } from '../api.js'
-import { EmptyState, ErrorAlert, InlineMarkdown } from '../components/display.js'
+import { EmptyState, InlineMarkdown, Pending } from '../components/display.js'
 import { Form, Select, TextField } from '../components/form.js'
 import { Split } from '../components/split.js'
 import { Tabs } from '../components/tabs.js'
@@ -185,7 +185,7 @@ export function EditExchange({ number, file }: { number: number; file: string | 
     (signal) => get<ExchangeDetail>(`api/exchanges/${number}`, { query: { file }, signal }),
     [number, file],
   )
-  if (value === undefined) return error ? <ErrorAlert error={error} /> : null
+  if (value === undefined) return <Pending error={error} />
   const { api, version, body, connection } = value
   const draft = {
     api: api ?? undefined,

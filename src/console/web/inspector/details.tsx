@@ -3,7 +3,7 @@ import { useState } from 'preact/hooks'
 import type { Finding } from '../../../observe/diagnosis/rules/finding.js'
 import type { ExchangeDetail } from '../../../traffic/capture/views.js'
 import { get, useQuery } from '../api.js'
-import { ErrorAlert, InlineMarkdown } from '../components/display.js'
+import { InlineMarkdown, Pending } from '../components/display.js'
 import { Findings } from '../components/findings.js'
 import { formatTime } from '../components/format.js'
 import { Tabs } from '../components/tabs.js'
@@ -37,8 +37,7 @@ export function ExchangeDetails({ file, number, onFilter }: ExchangeDetailsProps
     [number, file],
     isWaiting ? POLL_MS : undefined,
   )
-  if (error && value === undefined) return <ErrorAlert error={error} />
-  if (value === undefined) return null
+  if (value === undefined) return <Pending error={error} />
   const isEmpty = file === undefined && value.api === 'Fetch' && EMPTY.has(value.story.tone)
   return (
     <ExchangeView exchange={value} file={file} onFilter={onFilter}>

@@ -1,15 +1,23 @@
 import { useState } from 'preact/hooks'
+import type { OpenedFile } from '../../../traffic/capture/opened-files.js'
 import type { PastedSection } from '../../decode/routes.js'
-import { post } from '../api.js'
-import { EmptyState } from '../components/display.js'
+import { get, postQuery, useQuery } from '../api.js'
+import { EmptyState, Tag } from '../components/display.js'
 import { Form, TextField } from '../components/form.js'
 import { Split } from '../components/split.js'
 import { Tabs } from '../components/tabs.js'
 import { linkTo, navigate } from '../location.js'
+import { base64Of } from '../topics/files.js'
 import { FrameView } from './frame.js'
 
+/** The initial contents of the decoder's fields. */
+interface BytesInput {
+  readonly hex: string | undefined
+  readonly answers: string | undefined
+}
+
 /** Opens capture files and decodes pasted bytes. */
-export function OpenPage() {
+export function OpenPage(initial: BytesInput) {
   const [sections, setSections] = useState<readonly PastedSection[]>([])
   return (
     <Split label="Input and decoded messages" first={34}>
@@ -17,29 +25,62 @@ export function OpenPage() {
         <div class="composer">
           <CaptureForm />
           <hr />
-          <BytesForm onSections={setSections} />
+          <BytesForm {...initial} onSections={setSections} />
           <p>
             <a href={linkTo(['inspector'])}>Back to requests</a>
           </p>
         </div>,
-        <Sections sections={sections} />,
+        <Sections key={sections} sections={sections} />,
       ]}
     </Split>
   )
 }
 
-interface Opened {
-  readonly file: number
-  readonly exchanges: number
-  /** Warnings about data that could not be read. */
-  readonly notes: readonly string[]
+/** Its Base64 fits in one request. */
+const CHUNK_BYTES = 4 * 2 ** 20
+
+/** @throws ApiError */
+async function upload(content: File): Promise<OpenedFile> {
+  let opened: OpenedFile | undefined
+  for (let at = 0; opened === undefined || at < content.size; at += CHUNK_BYTES) {
+    opened = await postQuery<OpenedFile>('api/exchanges/open', {
+      base64: await base64Of(content.slice(at, at + CHUNK_BYTES)),
+      name: content.name,
+      file: opened?.file,
+      hasMore: at + CHUNK_BYTES < content.size,
+    })
+  }
+  return opened
+}
+
+/** Names an opened file, and the parts of it that could not be read. */
+export function FileNote({ file }: { file: string }) {
+  const { value } = useQuery(
+    (signal) => get<OpenedFile>(`api/capture-files/${file}`, { signal }),
+    [file],
+  )
+  if (value === undefined) return null
+  return (
+    <p class="tools" role="note">
+      <span>
+        Capture file <code>{value.name}</code>
+      </span>
+      {value.notes.map((note) => (
+        <Tag key={note} tone="warn">
+          {note}
+        </Tag>
+      ))}
+      <a href={linkTo(['inspector'])}>Back to the live requests</a>
+    </p>
+  )
 }
 
 function CaptureForm() {
   const [file, setFile] = useState<File>()
   const [notes, setNotes] = useState<readonly string[]>([])
   const open = async () => {
-    const opened = await post<Opened>('api/exchanges/open', { base64: await base64Of(file!) })
+    setNotes([])
+    const opened = await upload(file!)
     setNotes(opened.exchanges === 0 ? ['The file contains no Kafka traffic.', ...opened.notes] : [])
     if (opened.exchanges > 0) navigate(linkTo(['inspector'], { file: opened.file }))
   }
@@ -61,21 +102,16 @@ function CaptureForm() {
   )
 }
 
-function base64Of(file: File): Promise<string> {
-  return new Promise((resolve, reject) => {
-    const reader = new FileReader()
-    reader.onload = () => resolve(String(reader.result).replace(/^[^,]*,/, ''))
-    reader.onerror = () => reject(reader.error)
-    reader.readAsDataURL(file)
-  })
-}
-
-function BytesForm({ onSections }: { onSections: (found: readonly PastedSection[]) => void }) {
-  const [text, setText] = useState('')
-  const [answers, setAnswers] = useState('')
+function BytesForm({
+  onSections,
+  ...initial
+}: BytesInput & { onSections: (found: readonly PastedSection[]) => void }) {
+  const [text, setText] = useState(initial.hex ?? '')
+  const [answers, setAnswers] = useState(initial.answers ?? '')
   const explain = async () => {
     const body = { text, ...(answers.trim() !== '' && { answers: answers.trim() }) }
-    onSections(await post<readonly PastedSection[]>('api/bytes', body))
+    onSections([])
+    onSections(await postQuery<readonly PastedSection[]>('api/bytes', body))
   }
   return (
     <Form action="Decode bytes" onSubmit={explain} disabled={text.trim() === ''}>

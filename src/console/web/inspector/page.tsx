@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact'
 import { useEffect, useMemo, useState } from 'preact/hooks'
-import { request } from '../api.js'
-import { EmptyState, ErrorAlert } from '../components/display.js'
+import { request, useAction } from '../api.js'
+import { EmptyState, ErrorAlert, Pending } from '../components/display.js'
 import { Split } from '../components/split.js'
 import type { PageProps } from '../location.js'
 import { linkTo, navigate } from '../location.js'
@@ -12,7 +12,7 @@ import { ExchangeDetails } from './details.js'
 import { type Exchanges as Listed, useExchanges } from './exchanges.js'
 import { applySuggestion, excludeNodes, selectsRoutine, suggestionsFor } from './filter.js'
 import { useKnownValues } from './known-values.js'
-import { OpenPage } from './open.js'
+import { FileNote, OpenPage } from './open.js'
 import { SaveButton } from './save-button.js'
 import { ExchangeTable } from './table.js'
 
@@ -25,7 +25,8 @@ export function InspectorPage({ place, about }: PageProps) {
       <Composer draft={{ api, version: version === undefined ? undefined : Number(version) }} />
     )
   }
-  if (first === 'open') return <OpenPage />
+  if (first === 'open')
+    return <OpenPage key={place.query.hex} hex={place.query.hex} answers={place.query.answers} />
   if (first !== undefined && second === 'edit') {
     return <EditExchange number={Number(first)} file={file} />
   }
@@ -67,8 +68,7 @@ function Exchanges({ file, filter, routine, selected, kafka }: ExchangesProps) {
     const path = ['inspector', ...(number === undefined ? [] : [number])]
     navigate(linkTo(path, { file, filter: to, routine: mode }), { replace: true })
   }
-  const clear = async () => {
-    await request('DELETE', 'api/exchanges', undefined)
+  const clear = () => {
     exchanges.clear()
     show(undefined)
   }
@@ -91,6 +91,7 @@ function Exchanges({ file, filter, routine, selected, kafka }: ExchangesProps) {
           <ReplicationToggle isOn={hasFollowers} onChange={setFollowers} />
         )}
       </Tools>
+      {file !== undefined && <FileNote file={file} />}
       <Results exchanges={exchanges} filter={filter} kafka={kafka} hasRoutine={hasRoutine}>
         <ExchangeTable
           exchanges={exchanges}
@@ -129,6 +130,7 @@ function Results({ exchanges, filter, kafka, hasRoutine, children }: ResultsProp
   return (
     <>
       {error && error.status !== 400 && <ErrorAlert error={error} />}
+      {!isLoaded && !error && <Pending />}
       {rows.length > 0 && children}
       {rows.length > 0 && notes}
       {rows.length === 0 && isLoaded && (
@@ -177,19 +179,28 @@ function Tools(props: ToolsProps) {
         Pause
       </button>
       {children}
-      {file === undefined && (
-        <button type="button" onClick={onClear}>
-          Clear
-        </button>
-      )}
+      {file === undefined && <ClearButton onCleared={onClear} />}
       <SaveButton filter={effectiveFilter} file={file} />
       <a class="button" href={linkTo(['inspector', 'open'])}>
-        Open
+        Open or decode
       </a>
       <a class="button" href={linkTo(['inspector', 'new'])}>
         New request
       </a>
     </div>
+  )
+}
+
+function ClearButton({ onCleared }: { onCleared: () => void }) {
+  const { run, error } = useAction()
+  const clear = () => request('DELETE', 'api/exchanges', undefined).then(onCleared)
+  return (
+    <>
+      <button type="button" onClick={() => run(clear)}>
+        Clear
+      </button>
+      {error && <ErrorAlert error={error} />}
+    </>
   )
 }
 

@@ -7,7 +7,7 @@ import { type Column, Table } from '../components/table.js'
 import type { Exchanges } from './exchanges.js'
 
 const columns: readonly Column<ExchangeSummary>[] = [
-  { title: 'Time', width: '18ch', from: 900, cell: ({ atMs }) => formatTime(atMs) },
+  { title: 'Time', width: '21ch', from: 900, cell: ({ atMs }) => formatTime(atMs) },
   {
     title: 'Request',
     width: 'minmax(14ch, 1fr)',

@@ -2,7 +2,7 @@ import { useState } from 'preact/hooks'
 import type { FileSection } from '../../log-files/file-sections.js'
 import type { FileView } from '../../log-files/log-files.js'
 import { get, useQuery } from '../api.js'
-import { ErrorAlert } from '../components/display.js'
+import { Pending } from '../components/display.js'
 import { Select } from '../components/form.js'
 import { formatBytes } from '../components/format.js'
 import { Split } from '../components/split.js'
@@ -61,8 +61,7 @@ function File({ path, name }: { path: string; name: string }) {
       get<{ sections: readonly FileSection[] }>(`${path}/file`, { query: { name }, signal }),
     [path, name],
   )
-  if (error) return <ErrorAlert error={error} />
-  if (!value) return <small>Loading…</small>
+  if (!value) return <Pending error={error} />
   const { sections } = value
   const section = sections[Number(at)]
   if (section === undefined) return <p>The file is empty.</p>

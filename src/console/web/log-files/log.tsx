@@ -2,7 +2,7 @@ import { useState } from 'preact/hooks'
 import type { CleanupForecast } from '../../log-files/cleanup-forecast.js'
 import type { LogDetail } from '../../log-files/log-detail.js'
 import { get, useQuery } from '../api.js'
-import { ErrorAlert, PropertyList, Tag } from '../components/display.js'
+import { ErrorAlert, Pending, PropertyList, Tag } from '../components/display.js'
 import { formatBytes, formatTimestamp, formatZone } from '../components/format.js'
 import { type Column, Table } from '../components/table.js'
 import { Tabs } from '../components/tabs.js'
@@ -65,7 +65,7 @@ export function LogPage({ nodeId, name, offset }: LogPageProps) {
   )
   const [tab, setTab] = useState<(typeof TABS)[number][0]>('segments')
   const [chosen, setChosen] = useState<number>()
-  if (!log) return error ? <ErrorAlert error={error} /> : null
+  if (!log) return <Pending error={error} />
   const { segments, offsets, epochs } = log
   const wanted =
     chosen ?? segments.findLast(({ baseOffset }) => baseOffset <= (offset ?? Infinity))?.baseOffset

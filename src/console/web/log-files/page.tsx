@@ -1,6 +1,8 @@
+import { useState } from 'preact/hooks'
 import type { DirectoryView, LogView } from '../../log-files/log-files.js'
 import { get, useQuery } from '../api.js'
-import { EmptyState, ErrorAlert, Tag } from '../components/display.js'
+import { EmptyState, Pending, QueryStatus, Tag } from '../components/display.js'
+import { SearchField } from '../components/form.js'
 import { formatBytes } from '../components/format.js'
 import { type Column, Table } from '../components/table.js'
 import type { PageProps } from '../location.js'
@@ -9,16 +11,34 @@ import { LogPage } from './log.js'
 
 const POLL_MS = 3000
 
+type Directory = DirectoryView & { readonly omitted: number }
+
 /** Handles `#/log-files` and `#/log-files/orders-0?node=1&offset=12`. */
 export function LogFilesPage({ place }: PageProps) {
+  const [name] = place.path
+  const [search, setSearch] = useState('')
   const { value, error } = useQuery(
-    (signal) => get<{ directories: readonly DirectoryView[] }>('api/log-files', { signal }),
-    [],
+    (signal) =>
+      get<{ directories: readonly Directory[] }>('api/log-files', {
+        query: { search, name },
+        signal,
+      }),
+    [search, name],
     POLL_MS,
   )
-  if (!value) return error ? <ErrorAlert error={error} /> : null
-  const [name] = place.path
-  if (name === undefined) return <Directories directories={value.directories} />
+  if (name === undefined) {
+    return (
+      <>
+        <div class="tools">
+          <h1>Log files</h1>
+          <SearchField label="Filter by partition" value={search} onValue={setSearch} />
+        </div>
+        <QueryStatus value={value} error={error} />
+        <Directories directories={value?.directories ?? []} />
+      </>
+    )
+  }
+  if (!value) return <Pending error={error} />
   const { node, offset } = place.query
   const home = value.directories.find(
     ({ nodeId, logs }) =>
@@ -26,10 +46,10 @@ export function LogFilesPage({ place }: PageProps) {
   )
   if (home === undefined) {
     return (
-      <EmptyState title={`Log ${name} does not exist`}>
+      <EmptyState title={`No running broker has the log ${name}`}>
         <p>
-          The directory of a partition is created with its first record.{' '}
-          <a href={linkTo(['log-files'])}>All logs</a>
+          The directory of a partition is created with its first record. The logs of a stopped
+          broker are not listed. <a href={linkTo(['log-files'])}>All logs</a>
         </p>
       </EmptyState>
     )
@@ -90,14 +110,14 @@ const columnsOf = (hasSeveral: boolean): readonly Column<Line>[] => [
   },
 ]
 
-function Directories({ directories }: { directories: readonly DirectoryView[] }) {
+function Directories({ directories }: { directories: readonly Directory[] }) {
+  const omitted = directories.reduce((sum, each) => sum + each.omitted, 0)
   const lines = directories.flatMap(({ nodeId, path, logs }) =>
     logs.map((log): Line => ({ ...log, nodeId, path })),
   )
   const failed = directories.filter(({ offline }) => offline)
   return (
     <>
-      <h1>Log files</h1>
       {failed.map(({ path, nodeId }) => (
         <p key={path} class="tools">
           <Tag tone="bad">offline</Tag> Log directory {path} failed on broker {nodeId}.
@@ -110,6 +130,9 @@ function Directories({ directories }: { directories: readonly DirectoryView[] })
         rowAt={(index) => lines[index]}
         keyOf={({ path, name, nodeId }) => `${nodeId}${path}/${name}`}
       />
+      {omitted > 0 && (
+        <small>{omitted} more logs are not shown. Filter the list to find them.</small>
+      )}
     </>
   )
 }

@@ -2,7 +2,7 @@ import type { ComponentChildren } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import type { BatchDetail, BatchPage, BatchView } from '../../log-files/batches.js'
 import { type ApiError, get, toApiError, useQuery } from '../api.js'
-import { ErrorAlert, Tag } from '../components/display.js'
+import { Pending, Tag } from '../components/display.js'
 import { formatBytes, formatTimestamp } from '../components/format.js'
 import { Split } from '../components/split.js'
 import { type Column, Table } from '../components/table.js'
@@ -54,7 +54,7 @@ const MARGIN = 100
 
 /** Shows the batches of a segment and the bytes of the selected batch. */
 export function Segment({ path, offset, size, isActive, children }: SegmentProps) {
-  const { batches, broken, error, more } = useBatches(path, offset, size)
+  const { batches, broken, isLoaded, error, more } = useBatches(path, offset, size)
   const [chosen, setChosen] = useState<{ path: string; position: number }>()
   const wanted =
     chosen?.path === path
@@ -67,7 +67,7 @@ export function Segment({ path, offset, size, isActive, children }: SegmentProps
       <Split label="Segments and their batches" first={42}>
         {children}
         <div class="batches">
-          {error && <ErrorAlert error={error} />}
+          {(error || !isLoaded) && <Pending error={error} />}
           <Table
             label="Record batches"
             columns={columns}
@@ -89,7 +89,7 @@ export function Segment({ path, offset, size, isActive, children }: SegmentProps
         </div>
       </Split>
       {position === undefined ? (
-        <p>{isActive ? 'This segment is empty.' : ''}</p>
+        <p>{isActive && isLoaded && size === 0 ? 'This segment is empty.' : ''}</p>
       ) : (
         <Batch path={`${path}/${position}`} />
       )}
@@ -124,6 +124,7 @@ function useBatches(path: string, offset: number | undefined, size: number) {
     }
   }
   useEffect(() => {
+    setError(undefined)
     void load({ offset })
   }, [path])
   const page = loaded?.path === path ? loaded : undefined
@@ -136,13 +137,18 @@ function useBatches(path: string, offset: number | undefined, size: number) {
     const from = last === undefined ? 0 : last.position + last.bytes
     if (from < size) void load({ from })
   }, [size])
-  return { batches: page?.batches ?? [], broken: page?.broken, error, more }
+  return {
+    batches: page?.batches ?? [],
+    broken: page?.broken,
+    isLoaded: page !== undefined,
+    error,
+    more,
+  }
 }
 
 function Batch({ path }: { path: string }) {
   const { value: batch, error } = useQuery((signal) => get<BatchDetail>(path, { signal }), [path])
-  if (error) return <ErrorAlert error={error} />
-  if (!batch) return <small>Loading…</small>
+  if (!batch) return <Pending error={error} />
   const { bytes, length, parts, isSound, index } = batch
   const entries = [
     ...index.offsets.map((each) => `offset ${each.offset} at position ${each.position}`),

@@ -1,6 +1,6 @@
 import type { ApiView, FieldView, MessageView } from '../../reference/views.js'
 import { get, useQuery } from '../api.js'
-import { ErrorAlert, InlineMarkdown, Tag } from '../components/display.js'
+import { InlineMarkdown, Pending, Tag } from '../components/display.js'
 import { Select } from '../components/form.js'
 import { GlossaryText } from '../components/glossary-text.js'
 import { linkTo, navigate } from '../location.js'
@@ -9,14 +9,15 @@ import { ApiExample } from './example.js'
 /** Shows the fields of one API version (default: the latest). */
 export function ApiPage({ name, version }: { name: string; version: number | undefined }) {
   const { value: api, error } = useQuery(
-    (signal) => get<ApiView>(`api/reference/apis/${name}`, { signal }),
+    (signal) => get<ApiView>(`api/reference/apis/${encodeURIComponent(name)}`, { signal }),
     [name],
   )
-  if (error) return <ErrorAlert error={error} />
-  if (api === undefined) return null
+  if (api === undefined) return <Pending error={error} />
   const [first, last] = api.versions
   const shown = Math.min(last, Math.max(first, version ?? last))
-  const versions = Array.from({ length: last - first + 1 }, (_, i) => String(last - i))
+  const versions = Array.from({ length: last - first + 1 }, (_, i) => last - i).map(
+    (each) => [`${each}`, each < api.served[0] ? `${each} (not served)` : `${each}`] as const,
+  )
   const showVersion = (next: string) =>
     navigate(linkTo(['reference', name], { version: next }), { replace: true })
   return (
@@ -40,10 +41,16 @@ export function ApiPage({ name, version }: { name: string; version: number | und
         {shown === first ? `v${shown} is the first version. ` : `New in v${shown}: `}
         <InlineMarkdown text={api.changes[shown] ?? (shown === first ? '' : 'no field changes.')} />
       </p>
+      {shown < api.served[0] && (
+        <p>
+          <Tag tone="warn">not served</Tag> Kafka 4.0 has removed this version. The broker serves v
+          {api.served[0]}–{api.served[1]}.
+        </p>
+      )}
       {api.rules.length > 0 && <RuleLinks rules={api.rules} />}
       <Message title="Request" message={api.request} version={shown} />
       <Message title="Response" message={api.response} version={shown} />
-      <ApiExample key={name} name={name} />
+      <ApiExample key={name} name={api.name} shownVersion={shown} />
       {api.errors.length > 0 && <PossibleErrors errors={api.errors} />}
       <h2>Version history</h2>
       <dl class="changes">

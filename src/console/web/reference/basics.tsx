@@ -1,17 +1,17 @@
 import { useEffect, useRef } from 'preact/hooks'
 import type { Conversation } from '../../../protocol/reference/conversations.js'
 import { get, useQuery } from '../api.js'
-import { ErrorAlert, InlineMarkdown } from '../components/display.js'
+import { InlineMarkdown, Pending } from '../components/display.js'
 import { GlossaryText } from '../components/glossary-text.js'
 import { linkTo } from '../location.js'
 
 /** Lists the request sequences of common client operations. */
 export function RequestFlows() {
-  const { value = [], error } = useQuery(
+  const { value, error } = useQuery(
     (signal) => get<readonly Conversation[]>('api/reference/conversations', { signal }),
     [],
   )
-  if (error) return <ErrorAlert error={error} />
+  if (value === undefined) return <Pending error={error} />
   return (
     <div class="entries">
       {value.map(({ title, about, steps }) => (
@@ -42,7 +42,7 @@ export function Glossary({ selected }: { selected: string | undefined }) {
   useEffect(() => {
     entry.current?.scrollIntoView({ block: 'center' })
   }, [selected, terms])
-  if (terms === undefined) return error ? <ErrorAlert error={error} /> : null
+  if (terms === undefined) return <Pending error={error} />
   return (
     <dl class="terms">
       {Object.entries(terms).map(([term, meaning]) => (

@@ -2,7 +2,7 @@ import type { ComponentType } from 'preact'
 import type { ErrorView } from '../../reference/routes.js'
 import type { ApiSummary } from '../../reference/views.js'
 import { get, useQuery } from '../api.js'
-import { ErrorAlert, InlineMarkdown, Tag } from '../components/display.js'
+import { EmptyState, InlineMarkdown, Pending, Tag } from '../components/display.js'
 import { SearchField } from '../components/form.js'
 import { GlossaryText } from '../components/glossary-text.js'
 import type { PageProps } from '../location.js'
@@ -34,7 +34,7 @@ export function ReferencePage({ place }: PageProps) {
   const [name = ''] = place.path
   const search = place.query.search ?? ''
   const version = place.query.version === undefined ? undefined : Number(place.query.version)
-  const part = PARTS[name]
+  const part = Object.hasOwn(PARTS, name) ? PARTS[name] : undefined
   if (part === undefined) return <ApiPage name={name} version={version} />
   return (
     <div class="reference">
@@ -69,7 +69,7 @@ export function ReferencePage({ place }: PageProps) {
 
 /** Returns whether the texts contain every search word. A numeric search matches only `number`. */
 function isFound(search: string, number: number, ...texts: readonly string[]): boolean {
-  if (/^\s*\d+\s*$/.test(search)) return Number(search) === number
+  if (/^\s*-?\d+\s*$/.test(search)) return Number(search) === number
   const all = texts.join(' ').toLowerCase()
   return search
     .toLowerCase()
@@ -78,11 +78,11 @@ function isFound(search: string, number: number, ...texts: readonly string[]): b
 }
 
 function Apis({ search }: { search: string }) {
-  const { value = [], error } = useQuery(
+  const { value, error } = useQuery(
     (signal) => get<readonly ApiSummary[]>('api/reference/apis', { signal }),
     [],
   )
-  if (error) return <ErrorAlert error={error} />
+  if (value === undefined) return <Pending error={error} />
   const found = value.filter(({ name, key, purpose }) => isFound(search, key, name, purpose))
   return (
     <>
@@ -91,13 +91,14 @@ function Apis({ search }: { search: string }) {
         {value.length} APIs.
       </p>
       <ul class="entries">
-        {found.map(({ name, key, versions, between, purpose }) => (
+        {found.map(({ name, key, versions, served, between, purpose }) => (
           <li key={name}>
             <h2>
               <a href={linkTo(['reference', name])}>{name}</a> <Tag>key {key}</Tag>{' '}
               <Tag>
-                v{versions[0]}–{versions[1]}
-              </Tag>
+                v{served[0]}–{served[1]}
+              </Tag>{' '}
+              {versions[0] < served[0] && <small>earlier versions are not served</small>}
             </h2>
             <p>
               <InlineMarkdown text={purpose} />
@@ -111,14 +112,15 @@ function Apis({ search }: { search: string }) {
 }
 
 function Errors({ search }: { search: string }) {
-  const { value = [], error } = useQuery(
+  const { value, error } = useQuery(
     (signal) => get<readonly ErrorView[]>('api/reference/errors', { signal }),
     [],
   )
-  if (error) return <ErrorAlert error={error} />
+  if (value === undefined) return <Pending error={error} />
   const found = value.filter(({ name, code, meaning, cause }) =>
     isFound(search, code, name, meaning, cause),
   )
+  if (found.length === 0) return <EmptyState title={`No errors match "${search}"`} />
   return (
     <ul class="entries">
       {found.map(({ name, code, meaning, cause, reaction, retriable }) => (

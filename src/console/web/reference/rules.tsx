@@ -1,6 +1,6 @@
 import type { Rule, RuleChapter } from '../../../protocol/reference/types.js'
 import { get, useQuery } from '../api.js'
-import { ErrorAlert, InlineMarkdown, Tag } from '../components/display.js'
+import { InlineMarkdown, Pending, Tag } from '../components/display.js'
 import { linkTo } from '../location.js'
 
 /** Lists the rules that contain every search word. A complete title selects only that rule. */
@@ -9,7 +9,7 @@ export function Rules({ search }: { search: string }) {
     (signal) => get<readonly RuleChapter[]>('api/reference/rules', { signal }),
     [],
   )
-  if (chapters === undefined) return error ? <ErrorAlert error={error} /> : null
+  if (chapters === undefined) return <Pending error={error} />
   const all = chapters.flatMap(({ title, rules }) =>
     rules.map((rule) => ({ ...rule, chapter: title })),
   )

@@ -2,9 +2,9 @@ import { useState } from 'preact/hooks'
 import type { SchemaType } from '../../../schema-registry/model.js'
 import type { CompatibilityVerdict } from '../../../schema-registry/registry.js'
 import type { SchemaDetail } from '../../schemas/routes.js'
-import { ApiError, post, toApiError, useQuery } from '../api.js'
+import { ApiError, post, postQuery, toApiError, useQuery } from '../api.js'
 import { Dialog } from '../components/dialog.js'
-import { ErrorAlert } from '../components/display.js'
+import { ErrorAlert, Pending } from '../components/display.js'
 import { Form, Select, TextField } from '../components/form.js'
 import { linkTo, navigate } from '../location.js'
 
@@ -52,10 +52,9 @@ function RegisterDialog(props: RegisterProps & { readonly onClose: () => void })
     onClose()
     onRegistered?.()
   }
-  if (!value && !error) return null
   return (
-    <Dialog title={action} wide onClose={onClose}>
-      {value ? <RegisterForm initial={value} onDone={done} /> : <ErrorAlert error={error!} />}
+    <Dialog key={Boolean(value)} title={action} wide onClose={onClose}>
+      {value ? <RegisterForm initial={value} onDone={done} /> : <Pending error={error} />}
     </Dialog>
   )
 }
@@ -73,14 +72,16 @@ function RegisterForm({ initial, onDone }: { initial: Draft; onDone: () => void 
     draft: Draft
     result: CompatibilityVerdict | ApiError
   }>()
-  const { subject, ...body } = draft
+  const { subject: typedSubject, ...body } = draft
+  // An existing subject is used as it is.
+  const subject = initial.subject || typedSubject.trim()
   const path = `api/schemas/${encodeURIComponent(subject)}`
   const bind = <K extends keyof Draft>(name: K) => ({
     value: draft[name],
     onValue: (value: Draft[K]) => setDraft({ ...draft, [name]: value }),
   })
   const check = async () => {
-    const result = await post<CompatibilityVerdict>(`${path}/check`, body).catch(toApiError)
+    const result = await postQuery<CompatibilityVerdict>(`${path}/check`, body).catch(toApiError)
     setChecked({ draft, result })
   }
   const register = async () => {

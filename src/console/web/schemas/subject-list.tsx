@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks'
 import type { SubjectOverview, SubjectsOverview } from '../../schemas/overview.js'
 import { get, useQuery } from '../api.js'
-import { EmptyState, ErrorAlert, Tag } from '../components/display.js'
+import { EmptyState, QueryStatus, Tag } from '../components/display.js'
 import { SearchField } from '../components/form.js'
 import { formatNumber, formatTimestamp } from '../components/format.js'
 import { type Column, Table } from '../components/table.js'
@@ -64,11 +64,11 @@ export function SubjectList() {
   const [selected, setSelected] = useState<string>()
   const { value, error } = useQuery(
     (signal) => get<SubjectsOverview>('api/schemas', { query: { search, all }, signal }),
-    [search, all],
+    [search],
     POLL_MS,
+    [all],
   )
-  if (value === undefined) return error ? <ErrorAlert error={error} /> : null
-  const { subjects, total } = value
+  const { subjects = [], total } = value ?? {}
   if (total === 0 && search === '' && !error) return <NoSchemas />
   return (
     <>
@@ -82,7 +82,7 @@ export function SubjectList() {
         />
         <RegisterButton action="New schema" />
       </div>
-      {error && <ErrorAlert error={error} />}
+      <QueryStatus value={value} error={error} />
       {total === 0 ? (
         <EmptyState title={`No subjects match "${search}"`} />
       ) : (
@@ -98,7 +98,7 @@ export function SubjectList() {
           onOpen={(index) => navigate(linkTo(['schemas', subjects[index]!.subject]))}
         />
       )}
-      {total > subjects.length && (
+      {total !== undefined && total > subjects.length && (
         <small>
           Showing the first {subjects.length} of {formatNumber(total)} by name. Searching and
           sorting cover all of them.

@@ -3,7 +3,7 @@ import type { SubjectDetail } from '../../schemas/overview.js'
 import type { SchemaDetail } from '../../schemas/routes.js'
 import { get, useQuery } from '../api.js'
 import { CopyButton } from '../components/copy.js'
-import { ErrorAlert, PropertyList, Tag } from '../components/display.js'
+import { ErrorAlert, Pending, PropertyList, Tag } from '../components/display.js'
 import { Select } from '../components/form.js'
 import { formatTimestamp } from '../components/format.js'
 import { Split } from '../components/split.js'
@@ -31,7 +31,7 @@ const columns: readonly Column<Version>[] = [
   },
   { title: 'ID', sortBy: (row) => row.id, width: '8ch', align: 'right', cell: ({ id }) => id },
   {
-    title: 'Registered',
+    title: 'Last updated',
     sortBy: (row) => row.timestamp,
     width: '29ch',
     from: 360,
@@ -47,13 +47,14 @@ export function SubjectView({ subject, place }: { subject: string; place: Consol
     [path],
     POLL_MS,
   )
-  if (value === undefined) return error ? <ErrorAlert error={error} /> : null
+  if (value === undefined) return <Pending error={error} />
   const { versions, compatibility, isDefault, mode } = value
   const shown = versions.find(({ version }) => `${version}` === place.query.version) ?? versions[0]!
   const since = versions.find(({ version }) => `${version}` === place.query.since)
   const show = (version: number, other?: number) =>
     navigate(linkTo(['schemas', subject], { version, since: other }), { replace: true })
   const isDeleted = versions.every(({ deleted }) => deleted)
+  const numbers = versions.map(({ version }) => version)
   const leave = () => navigate(linkTo(['schemas']))
   return (
     <>
@@ -70,7 +71,12 @@ export function SubjectView({ subject, place }: { subject: string; place: Consol
           base={() => get<SchemaDetail>(`${path}/${shown.version}`)}
           onRegistered={reload}
         />
-        <DeleteButton subject={subject} permanent={isDeleted} onDeleted={leave} />
+        <DeleteButton
+          subject={subject}
+          versions={numbers}
+          permanent={isDeleted}
+          onDeleted={leave}
+        />
       </header>
       {error && <ErrorAlert error={error} />}
       <Split label="Versions and schema" first={30}>
@@ -92,6 +98,7 @@ export function SubjectView({ subject, place }: { subject: string; place: Consol
           <DeleteButton
             subject={subject}
             version={shown.version}
+            versions={numbers}
             permanent={shown.deleted}
             onDeleted={shown.deleted && versions.length === 1 ? leave : reload}
           />
@@ -115,7 +122,7 @@ function Schema({ path, since, others, onSince, children }: SchemaProps) {
     (signal) => get<SchemaDetail>(path, { query: { since }, signal }),
     [path, since],
   )
-  if (schema === undefined) return error ? <ErrorAlert error={error} /> : null
+  if (schema === undefined) return <Pending error={error} />
   const { comparison, version, text } = schema
   return (
     <article class="schema" aria-label={`Version ${version}`}>

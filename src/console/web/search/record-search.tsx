@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks'
 import type { TopicDetail } from '../../topics/topic-views.js'
 import { get, useQuery } from '../api.js'
-import { EmptyState, ErrorAlert } from '../components/display.js'
+import { EmptyState, ErrorAlert, Pending } from '../components/display.js'
 import { Split } from '../components/split.js'
 import { MessageDetail } from '../topics/message-detail.js'
 import { type Draft, Produce } from '../topics/produce.js'
@@ -91,6 +91,6 @@ interface EditDialogProps {
 function EditDialog(props: EditDialogProps) {
   const path = pathOf(props.topic)
   const { value, error } = useQuery((signal) => get<TopicDetail>(path, { signal }), [path])
-  if (value === undefined) return error ? <ErrorAlert error={error} /> : null
+  if (value === undefined) return <Pending error={error} />
   return <Produce {...props} partitions={value.partitions.length} latest={undefined} />
 }

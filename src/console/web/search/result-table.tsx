@@ -28,6 +28,8 @@ export function ResultTable(props: ResultTableProps) {
   const groupsColumn: Column<SearchRow> = {
     title: GROUPS_TITLE,
     width: 'minmax(min(30ch, 36vw), 2fr)',
+    // The details of a selected record name its groups.
+    from: selected ? 1100 : 0,
     cell: (row) => <UncommittedGroups record={row} groups={groups} />,
   }
   return (
@@ -45,9 +47,17 @@ export function ResultTable(props: ResultTableProps) {
   )
 }
 
-const topicColumn: Column<SearchRow> = {
+const MIN_TOPIC_CH = 10
+const MAX_TOPIC_CH = 34
+
+/** Fits the longest name, because related topics often differ only at the end. */
+function topicWidth(rows: readonly SearchRow[]): string {
+  const longest = rows.reduce((max, { topic }) => Math.max(max, topic.length + 3), MIN_TOPIC_CH)
+  return `minmax(min(${Math.min(longest, MAX_TOPIC_CH)}ch, 30vw), 2fr)`
+}
+
+const topicColumn: Omit<Column<SearchRow>, 'width'> = {
   title: 'Topic',
-  width: 'minmax(10ch, 2fr)',
   cell: ({ topic, transaction }) => (
     <span title={topic}>
       {transaction === 'open' && <Tag tone="warn">open</Tag>}
@@ -96,7 +106,7 @@ const markingTies = (column: Column<SearchRow>, rows: readonly SearchRow[]): Col
 
 const matchColumn: Column<SearchRow> = {
   title: 'Match',
-  width: 'minmax(10ch, 2fr)',
+  width: 'minmax(min(22ch, 20vw), 4fr)',
   cell: ({ matches }) => <Matches of={matches} />,
 }
 
@@ -112,7 +122,7 @@ function recordColumns({
   // Otherwise the match would repeat the key.
   const showsMatch = !isKeySearch || rows.some(({ matches }) => matches?.some(({ form }) => form))
   return [
-    topicColumn,
+    { ...topicColumn, width: topicWidth(rows) },
     { title: 'Partition', width: '10ch', align: 'right', from: 1100, cell: (row) => row.partition },
     { title: 'Offset', width: '9ch', align: 'right', from: 1100, cell: (row) => row.offset },
     markingTies(selected ? timeColumn : timestampColumn, rows),

@@ -1,5 +1,5 @@
 import type { GroupsResponse, RecordGroups } from '../../search/routes.js'
-import { type ApiError, post, useQuery } from '../api.js'
+import { type ApiError, postQuery, useQuery } from '../api.js'
 import { type RecordLocation, recordId } from './search-results.js'
 
 const POLL_MS = 2000
@@ -19,12 +19,13 @@ export function useRecordGroups(shown: readonly RecordLocation[]): GroupsOfRecor
     async (signal) => {
       if (shown.length === 0) return undefined
       const records = shown.map(({ topic, partition, offset }) => ({ topic, partition, offset }))
-      const response = await post<GroupsResponse>('api/search/groups', { records }, { signal })
+      const response = await postQuery<GroupsResponse>('api/search/groups', { records }, { signal })
       const byId = new Map(response.records.map((groups, i) => [ids[i]!, groups]))
       return { byId, warnings: response.warnings }
     },
-    [ids.join()],
+    [],
     POLL_MS,
+    [ids.join()],
   )
   return {
     of: (record) => value?.byId.get(recordId(record)),

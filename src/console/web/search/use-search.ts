@@ -5,7 +5,7 @@ import type { SearchedTopics } from '../../search/routes.js'
 import type { SearchPage } from '../../search/search-step.js'
 import type { RecordColumn } from '../../topics/columns.js'
 import type { Deserializers } from '../../topics/standard-deserializers.js'
-import { type ApiError, get, post, toApiError } from '../api.js'
+import { type ApiError, get, postQuery, toApiError } from '../api.js'
 import { SEARCH_MS } from '../topics/use-messages.js'
 import { SearchResults } from './search-results.js'
 
@@ -57,7 +57,7 @@ export function useSearch({
       const untilMs = performance.now() + SEARCH_MS
       for (let isRunning = true; isRunning; ) {
         const body = { cursors: results.nextCursors, conditions, deserializers, columns, times }
-        const pages = await post<readonly SearchPage[]>('api/search/records', body, { signal })
+        const pages = await postQuery<readonly SearchPage[]>('api/search/records', body, { signal })
         signal.throwIfAborted()
         results.add(pages)
         const isPaused = results.rows.length >= maxRows || performance.now() >= untilMs

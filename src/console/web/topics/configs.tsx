@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks'
 import type { TopicConfig, TopicDetail } from '../../topics/topic-views.js'
-import { post } from '../api.js'
+import { post, toApiError } from '../api.js'
 import { ConfigValue } from '../components/config-value.js'
 import { Dialog } from '../components/dialog.js'
 import { Tag } from '../components/display.js'
@@ -56,7 +56,7 @@ export function Configs({ detail, reload }: ConfigsProps) {
   const [selected, setSelected] = useState<string>()
   const [isChanging, setChanging] = useState(false)
   const shown = detail.configs
-    .filter(({ name }) => name.includes(search.toLowerCase()))
+    .filter(({ name }) => name.includes(search.trim().toLowerCase()))
     .sort((a, b) => Number(isOwn(b.source)) - Number(isOwn(a.source)) || byName(a, b))
   const chosen = shown.find(({ name }) => name === selected)
   return (
@@ -84,7 +84,7 @@ export function Configs({ detail, reload }: ConfigsProps) {
       />
       {isChanging && chosen && (
         <ChangeConfig
-          topic={detail.name}
+          detail={detail}
           config={chosen}
           onClose={() => {
             setChanging(false)
@@ -97,21 +97,51 @@ export function Configs({ detail, reload }: ConfigsProps) {
 }
 
 interface ChangeProps {
-  readonly topic: string
+  readonly detail: TopicDetail
   readonly config: TopicConfig
   readonly onClose: () => void
 }
 
-function ChangeConfig({ topic, config, onClose }: ChangeProps) {
+function ChangeConfig(props: ChangeProps) {
+  const [{ detail, config }] = useState(props)
   const [value, setValue] = useState(config.value ?? '')
-  const change = async (to: string | null) => {
-    await post(`api/topics/${encodeURIComponent(topic)}/configs`, { [config.name]: to })
-    onClose()
+  const [risky, setRisky] = useState<{ to: string | null; warning: string }>()
+  const change = async (to: string | null, acceptDataLoss = false) => {
+    const query = { topicId: detail.topicId, acceptDataLoss }
+    try {
+      await post(
+        `api/topics/${encodeURIComponent(detail.name)}/configs`,
+        { [config.name]: to },
+        { query },
+      )
+      props.onClose()
+    } catch (error) {
+      const { code, message } = toApiError(error)
+      if (code !== 'DATA_LOSS') throw error
+      setRisky({ to, warning: message })
+    }
+  }
+  if (risky) {
+    return (
+      <Dialog key="confirmation" title="Allow records to be deleted?" onClose={props.onClose}>
+        <Form action="Change anyway" dangerous onSubmit={() => change(risky.to, true)}>
+          <div>
+            <code>{config.name}</code> changes from <ConfigValue {...config} /> to{' '}
+            {risky.to === null ? (
+              'its default'
+            ) : (
+              <ConfigValue name={config.name} value={risky.to} />
+            )}
+            . {risky.warning}
+          </div>
+        </Form>
+      </Dialog>
+    )
   }
   return (
-    <Dialog title={config.name} onClose={onClose}>
+    <Dialog title={config.name} onClose={props.onClose}>
       {config.documentation && <p>{config.documentation}</p>}
-      <Form action="Set" onSubmit={() => change(value)}>
+      <Form action="Set" onSubmit={() => change(value.trim())}>
         <TextField label="Value" value={value} onValue={setValue} />
       </Form>
       {isOwn(config.source) && <Form action="Reset to default" onSubmit={() => change(null)} />}

@@ -1,4 +1,5 @@
 import { useState } from 'preact/hooks'
+import { parseOptionalInteger } from '../../../util/input-values.js'
 import { post } from '../api.js'
 import { Dialog } from '../components/dialog.js'
 import { Checkbox, Form, TextField } from '../components/form.js'
@@ -11,14 +12,14 @@ export function CreateTopic({ onClose }: { onClose: () => void }) {
   const [isCompacted, setCompacted] = useState(false)
   const create = async () => {
     await post('api/topics', {
-      name,
-      ...(partitions === '' ? {} : { partitions: Number(partitions) }),
-      ...(replicas === '' ? {} : { replicas: Number(replicas) }),
+      name: name.trim(),
+      partitions: parseOptionalInteger('Partitions', partitions, { min: 1, max: 2 ** 31 - 1 }),
+      replicas: parseOptionalInteger('Replication factor', replicas, { min: 1, max: 2 ** 15 - 1 }),
       ...(isCompacted ? { configs: { 'cleanup.policy': 'compact' } } : {}),
     })
-    navigate(linkTo(['topics', name]))
+    navigate(linkTo(['topics', name.trim()]))
   }
-  const number = { type: 'number', placeholder: 'broker default' } as const
+  const number = { placeholder: 'broker default' } as const
   return (
     <Dialog title="New topic" onClose={onClose}>
       <Form action="Create topic" onSubmit={create}>

@@ -1,6 +1,6 @@
 import type { TopicGroup, TopicGroups } from '../../groups/overview.js'
 import { get, useQuery } from '../api.js'
-import { EmptyState, ErrorAlert } from '../components/display.js'
+import { EmptyState, ErrorAlert, Pending } from '../components/display.js'
 import { formatCount, formatNumber } from '../components/format.js'
 import { type Column, Table } from '../components/table.js'
 import { GroupState } from '../groups/state.js'
@@ -46,7 +46,7 @@ export function TopicGroupList({ topic }: { topic: string }) {
     [topic],
     POLL_MS,
   )
-  if (value === undefined) return error ? <ErrorAlert error={error} /> : null
+  if (value === undefined) return <Pending error={error} />
   const { groups, skipped, isCoordinatorMissing } = value
   return (
     <>

@@ -14,13 +14,13 @@ import type {
   ImportResult,
   UnclearFile,
 } from '../../topics/import-route.js'
-import { ApiError, post, toApiError } from '../api.js'
+import { ApiError, post, postQuery, toApiError, useQuestion } from '../api.js'
 import { Dialog } from '../components/dialog.js'
 import { Checkbox, Form, Select, TextField } from '../components/form.js'
 import { formatCount, formatNumber } from '../components/format.js'
 import { base64Of, linesOf } from './files.js'
 import { ResumeField } from './resume-field.js'
-import { pathOf } from './use-messages.js'
+import { mayBeWritten, pathOf } from './use-messages.js'
 import { Warnings } from './warnings.js'
 
 /** The largest file whose Base64 fits in one request. */
@@ -45,14 +45,20 @@ export function Import({ topic, onClose }: { topic: string; onClose: () => void 
   const [partitionByKey, setPartitionByKey] = useState(false)
   const [subject, setSubject] = useState('')
   const valueSubject = subject.trim() || undefined
-  const [stage, setStage] = useState<Stage>({ name: 'unchecked' })
+  const question = useQuestion([file, options, partitionByKey, subject])
+  const [reached, setReached] = useState<{ question: object; stage: Stage }>()
+  const stage: Stage =
+    reached && (reached.question === question || reached.stage.name !== 'ready')
+      ? reached.stage
+      : { name: 'unchecked' }
+  const setStage = (next: Stage) => setReached({ question, stage: next })
   const [status, setStatus] = useState('')
   const [resume, setResume] = useState('')
-  function resetting<T>(set: (value: T) => void): (value: T) => void {
-    return (value) => {
-      set(value)
-      setStage({ name: 'unchecked' })
-    }
+  const chooseFile = (chosen: File | undefined) => {
+    setFile(chosen)
+    setResume('')
+    setOptions({})
+    setReached(undefined)
   }
   const check = async () => {
     const result = await checkFile(topic, file!, { options, partitionByKey, valueSubject })
@@ -60,11 +66,13 @@ export function Import({ topic, onClose }: { topic: string; onClose: () => void 
   }
   const produce = async () => {
     const body = { options, partitionByKey, valueSubject, resume: resume || undefined }
-    const warnings = isLarge(file!)
+    const { count, warnings } = isLarge(file!)
       ? await importChunks(topic, file!, partitionByKey, resume, setStatus)
-      : (await sendFile<CheckedFile>(topic, file!, body)).warnings
-    if (warnings.length === 0) onClose()
-    else setStage({ name: 'done', warnings })
+      : await sendFile<CheckedFile>(topic, file!, body)
+    setStatus(
+      `${resume ? 'Produced the rest of' : 'Produced'} ${formatCount(count, 'record')} to ${topic}.`,
+    )
+    setStage({ name: 'done', warnings })
   }
   const submits = {
     unchecked: { action: 'Preview', onSubmit: check },
@@ -75,32 +83,24 @@ export function Import({ topic, onClose }: { topic: string; onClose: () => void 
   const isDone = stage.name === 'done'
   return (
     <Dialog title={`Import to ${topic}`} onClose={onClose}>
-      <Form {...submits[stage.name]} disabled={!file}>
-        <label class="field">
-          <span>An export, or a JSON, CSV, TSV, text or Avro file</span>
-          <input
-            type="file"
-            disabled={isDone}
-            onChange={(event) => {
-              setFile(event.currentTarget.files?.[0])
-              setResume('')
-              resetting(setOptions)({})
-            }}
-          />
-        </label>
+      <Form
+        {...submits[stage.name]}
+        disabled={!file || (stage.name === 'ready' && stage.result.count === 0)}
+      >
+        <FileField disabled={isDone} onFile={chooseFile} />
+        {stage.name === 'ready' && <Preview {...stage.result} isPartial={isLarge(file!)} />}
+        {stage.name === 'unclear' && (
+          <Readings key={stage.result.problem} {...stage.result} onChoice={setOptions} />
+        )}
         <Checkbox
           label="Partition by key"
           checked={partitionByKey}
           disabled={isDone}
-          onChecked={resetting(setPartitionByKey)}
+          onChecked={setPartitionByKey}
         />
-        {!isDone && <SubjectField topic={topic} value={subject} onValue={resetting(setSubject)} />}
-        {!isDone && <Options options={options} onChange={resetting(setOptions)} />}
+        {!isDone && <SubjectField topic={topic} value={subject} onValue={setSubject} />}
+        {!isDone && <Options options={options} onChange={setOptions} />}
         {!isDone && <ResumeField value={resume} onValue={setResume} />}
-        {stage.name === 'ready' && <Preview {...stage.result} />}
-        {stage.name === 'unclear' && (
-          <Readings key={stage.result.problem} {...stage.result} onChoice={setOptions} />
-        )}
         {status && <div role="status">{status}</div>}
         {stage.name === 'ready' && <Warnings warnings={stage.result.warnings} />}
         {stage.name === 'done' && <Warnings warnings={stage.warnings} />}
@@ -108,6 +108,17 @@ export function Import({ topic, onClose }: { topic: string; onClose: () => void 
     </Dialog>
   )
 }
+
+const FileField = ({ disabled, onFile }: { disabled: boolean; onFile: (file?: File) => void }) => (
+  <label class="field">
+    <span>An export, or a JSON, CSV, TSV, text or Avro file</span>
+    <input
+      type="file"
+      disabled={disabled}
+      onChange={(event) => onFile(event.currentTarget.files?.[0])}
+    />
+  </label>
+)
 
 const SubjectField = ({
   topic,
@@ -136,6 +147,12 @@ const Options = ({
 }) => (
   <details>
     <summary>Options</summary>
+    <p>
+      <small>
+        The layout is detected. Set an option only if the preview is wrong;{' '}
+        <code>samsa import --help</code> describes each.
+      </small>
+    </p>
     {ROW_OPTIONS.map((name) => {
       const field = {
         label: capitalized(flagOf(name).replace('-', ' ')),
@@ -171,27 +188,34 @@ function shortened(shown: Shown): string {
   return text.length > MAX_SHOWN_LENGTH ? `${text.slice(0, MAX_SHOWN_LENGTH)}…` : text
 }
 
-const Preview = ({ layout, preview }: CheckedFile) => (
-  <div role="status">
-    The file is read as {layout}. Its first records:
-    <ol style={{ overflowWrap: 'anywhere' }}>
-      {preview.map(({ key, value }, i) => (
-        <li key={i}>
-          key <code>{shortened(key)}</code>, value <code>{shortened(value)}</code>
-        </li>
-      ))}
-    </ol>
-  </div>
-)
+/** @param isPartial whether only the start of the file was read */
+const Preview = ({ layout, preview, count, isPartial }: CheckedFile & { isPartial: boolean }) =>
+  count === 0 ? (
+    <div role="status">The file has no records.</div>
+  ) : (
+    <div role="status">
+      The file is read as {layout}, and has {isPartial && 'more than '}
+      {formatCount(count, 'record')}. Its first records:
+      <ol style={{ overflowWrap: 'anywhere' }}>
+        {preview.map(({ key, value }, i) => (
+          <li key={i}>
+            key <code>{shortened(key)}</code>, value <code>{shortened(value)}</code>
+          </li>
+        ))}
+      </ol>
+    </div>
+  )
+
+function sendImport<Result>(topic: string, route: string, body: object): Promise<Result> {
+  const send = 'dryRun' in body ? postQuery : post
+  return send<Result>(`${pathOf(topic)}/${route}`, body, { ifLost: mayBeWritten(topic) })
+}
 
 /** @throws ApiError */
 async function sendFile<Result>(topic: string, file: File, body: object): Promise<Result> {
   try {
-    return await post<Result>(`${pathOf(topic)}/import-file`, {
-      ...body,
-      name: file.name,
-      base64: await base64Of(file),
-    })
+    const content = { name: file.name, base64: await base64Of(file) }
+    return await sendImport<Result>(topic, 'import-file', { ...body, ...content })
   } catch (error) {
     const { code, message, status } = toApiError(error)
     throw new ApiError(code, `${file.name}: ${message}`, status)
@@ -223,7 +247,6 @@ async function firstJsonLines(file: File): Promise<File | undefined> {
  * Checks all lines of an export, and then produces its records.
  *
  * @param resume empty, or the first line of the chunk that failed, `@`, and that chunk's token, if any
- * @returns warnings
  * @throws ApiError
  */
 async function importChunks(
@@ -232,9 +255,9 @@ async function importChunks(
   partitionByKey: boolean,
   resume: string,
   onStatus: (status: string) => void,
-): Promise<readonly string[]> {
+): Promise<Pick<ImportResult, 'count' | 'warnings'>> {
   const send = ({ lines, firstLine }: LineChunk, body: object) =>
-    post<ImportResult>(`${pathOf(topic)}/import`, { lines, firstLine, ...body, partitionByKey })
+    sendImport<ImportResult>(topic, 'import', { lines, firstLine, ...body, partitionByKey })
   const warnings = new Set<string>()
   let schemas: ImportResult['schemas'] = []
   const [start, token] = (resume || '1@').split('@')
@@ -270,18 +293,13 @@ async function importChunks(
     onStatus('')
     throw new ApiError(failure.code, `${file.name}: ${failure.message}${before}`, failure.status)
   }
-  return [...warnings]
+  return { count: total, warnings: [...warnings] }
 }
 
 /** @param line the first line of the chunk that failed */
-function describeEarlierChunks(
-  { code, advice, status }: ApiError,
-  line: number,
-  token: string,
-): string {
+function describeEarlierChunks({ code, advice }: ApiError, line: number, token: string): string {
   const written = `\nEarlier requests wrote all records before line ${line}.`
   // The dry run has accepted the lines, so a bad request has a wrong token.
   if (advice.length > 0 || code === 'BAD_REQUEST') return written
-  const doubt = status ? '' : ' The last request got no response, and may have written later ones.'
-  return `${written}${doubt} To continue there, enter the resume token ${token}`
+  return `${written} To continue there, enter the resume token ${token}`
 }

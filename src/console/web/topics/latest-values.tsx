@@ -1,7 +1,7 @@
 // The view of the latest value of each key.
 
 import type { LatestValues } from '../../topics/latest-values.js'
-import { post, useQuery } from '../api.js'
+import { postQuery, useQuery } from '../api.js'
 import { formatCount, formatTime } from '../components/format.js'
 import { pathOf, type Selection } from './use-messages.js'
 import { Warnings } from './warnings.js'
@@ -12,19 +12,21 @@ const NO_OFFSETS: LatestValues['only'] = { topicId: '', offsets: {} }
 
 /** Finds the offsets of the latest values. They stay the same until the source changes, or `reload` is called. */
 export function useLatestValues(isWanted: boolean, { topic, partition, floor, times }: Source) {
-  const source = [isWanted, topic, partition, floor, times]
-  const { value, error, reload } = useQuery(async (signal) => {
-    if (!isWanted) return undefined
-    const body = { partitions: partition === undefined ? undefined : [partition], floor, times }
-    const timeMs = Date.now()
-    const found = await post<LatestValues>(`${pathOf(topic)}/latest-values`, body, { signal })
-    return { ...found, timeMs, source }
-  }, source)
-  // A query keeps the value of its earlier source until the next one has loaded.
-  const current = value?.source.every((each, i) => each === source[i]) ? value : undefined
+  const { value, error, reload } = useQuery(
+    async (signal) => {
+      if (!isWanted) return undefined
+      const body = { partitions: partition === undefined ? undefined : [partition], floor, times }
+      const timeMs = Date.now()
+      const found = await postQuery<LatestValues>(`${pathOf(topic)}/latest-values`, body, {
+        signal,
+      })
+      return { ...found, timeMs }
+    },
+    [isWanted, topic, partition, floor, times],
+  )
   return {
-    value: current,
-    only: isWanted ? (current?.only ?? NO_OFFSETS) : undefined,
+    value,
+    only: isWanted ? (value?.only ?? NO_OFFSETS) : undefined,
     error,
     reload,
   }

@@ -3,9 +3,9 @@ import { useEffect, useState } from 'preact/hooks'
 import type { MessageRow } from '../../../record-io/display/message-row.js'
 import { binaryInteger, originOf } from '../../../record-io/write/dead-letter-headers.js'
 import type { Deserializers } from '../../topics/standard-deserializers.js'
-import { get, useQuery } from '../api.js'
+import { get, useAction, useQuery } from '../api.js'
 import { CopyButton } from '../components/copy.js'
-import { ErrorAlert, PropertyList, Tag } from '../components/display.js'
+import { ErrorAlert, Pending, PropertyList, Tag } from '../components/display.js'
 import { Select } from '../components/form.js'
 import { formatTimestamp } from '../components/format.js'
 import { headerSearchLink, keySearchLink, recordLink } from '../search/search-links.js'
@@ -41,8 +41,8 @@ export function MessageDetail(props: MessageDetailProps) {
     [path, deserializers],
   )
   useEscapeKey(onClose)
-  if (error) return <ErrorAlert error={error} />
-  if (!message) return null
+  const { run, error: failure } = useAction()
+  if (!message) return <Pending error={error} />
   const { key, value, headers, control } = message
   const leading = [...properties, ...originProperty(message)]
   const whole = () => get<MessageRow>(path, { query: { bytes: ALL_BYTES } })
@@ -63,7 +63,7 @@ export function MessageDetail(props: MessageDetailProps) {
         {!control && (
           <>
             <ResendButton topic={topic} partition={partition} offset={offset} />
-            <button type="button" onClick={async () => onEdit(await whole())}>
+            <button type="button" onClick={() => run(async () => onEdit(await whole()))}>
               Edit and resend
             </button>
             <CopyAsCode record={{ ...message, topic }} kafka={kafka} />
@@ -73,21 +73,19 @@ export function MessageDetail(props: MessageDetailProps) {
           ×
         </button>
       </div>
+      {failure && <ErrorAlert error={failure} />}
       {leading.length > 0 && <PropertyList of={leading} />}
       {control ? (
-        <p>
-          This control record ends a transaction: <Tag>{control}</Tag>. Consumers do not return it
-          to the application.
-        </p>
+        <ControlNote control={control} />
       ) : (
         <>
           <BytesView
             title="Key"
             of={key}
             searchLink={keySearchLink(key)}
-            onSave={() => save('key')}
+            onSave={() => run(() => save('key'))}
           />
-          <BytesView title="Value" of={value} onSave={() => save('value')} />
+          <BytesView title="Value" of={value} onSave={() => run(() => save('value'))} />
           {headers.length > 0 && <HeaderList headers={headers} />}
         </>
       )}
@@ -95,6 +93,13 @@ export function MessageDetail(props: MessageDetailProps) {
     </article>
   )
 }
+
+const ControlNote = ({ control }: Pick<MessageRow, 'control'>) => (
+  <p>
+    This control record ends a transaction: <Tag>{control}</Tag>. Consumers do not return it to the
+    application.
+  </p>
+)
 
 /** The toolbars fill a narrow window, so the details start below it. */
 function revealOnNarrowScreen(details: HTMLElement | null): void {
@@ -120,12 +125,22 @@ function originProperty({ headers }: MessageRow): [string, ComponentChildren][] 
   const origin = originOf(headers.map(({ name, value }) => ({ key: name, value: rawBytes(value) })))
   if (origin?.partition === undefined || origin.offset === undefined) return []
   const { topic, partition, offset } = origin
-  const link = (
-    <a href={recordLink({ topic, partition, offset })}>
-      {topic}-{partition}, offset {offset}
-    </a>
+  return [['Original record', <OriginLink topic={topic} partition={partition} offset={offset} />]]
+}
+
+function OriginLink(place: Pick<MessageDetailProps, 'topic' | 'partition' | 'offset'>) {
+  const { topic, partition, offset } = place
+  const path = `${pathOf(topic)}/messages/${partition}/${offset}`
+  const { error } = useQuery((signal) => get(path, { query: { bytes: 0 }, signal }), [path])
+  const isGone = error?.code === 'OFFSET_OUT_OF_RANGE' || error?.status === 404
+  return (
+    <>
+      <a href={recordLink(place)}>
+        {topic}-{partition}, offset {offset}
+      </a>{' '}
+      {isGone && <Tag tone="warn">no longer exists</Tag>}
+    </>
   )
-  return [['Original record', link]]
 }
 
 function CopyAsCode({ record, kafka }: { record: MessageRow & { topic: string }; kafka: string }) {

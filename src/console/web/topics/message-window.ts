@@ -36,6 +36,7 @@ export class MessageWindow {
   #isFilling = false
   #generation = 0
   #untested = NO_UNTESTED
+  #mismatch: string | undefined
   readonly #pageWarnings = new Set<string>()
   readonly #lookups = new Map<string, boolean>()
 
@@ -84,7 +85,8 @@ export class MessageWindow {
   }
 
   get warnings(): readonly string[] {
-    return [...this.#pageWarnings, ...untestedWarnings(this.#untested, 'console')]
+    const mismatches = this.#mismatch === undefined ? [] : [`The filter ${this.#mismatch}`]
+    return [...this.#pageWarnings, ...mismatches, ...untestedWarnings(this.#untested, 'console')]
   }
 
   rowAt(index: number): MatchedRow | undefined {
@@ -218,7 +220,9 @@ export class MessageWindow {
     }
   }
 
-  #updateSummary({ starts, ends, untested, warnings = [], lookups = [] }: MessagePage): void {
+  #updateSummary(page: MessagePage): void {
+    const { starts, ends, untested, warnings = [], lookups = [] } = page
+    this.#mismatch ??= page.mismatch
     for (const warning of warnings) this.#pageWarnings.add(warning)
     this.#untested = mergeUntested(this.#untested, untested)
     for (const [path, isFound] of lookups) {

@@ -2,7 +2,7 @@ import { useState } from 'preact/hooks'
 import type { TimeRange } from '../../../client/consumer/time-range.js'
 import type { Deserializers } from '../../topics/standard-deserializers.js'
 import type { TopicDetail } from '../../topics/topic-views.js'
-import { EmptyState, ErrorAlert } from '../components/display.js'
+import { EmptyState, QueryStatus } from '../components/display.js'
 import { Select } from '../components/form.js'
 import { GlossaryText } from '../components/glossary-text.js'
 import { Split } from '../components/split.js'
@@ -49,18 +49,18 @@ export function Messages({ topic, detail, place, kafka }: MessagesProps) {
   const selection = { ...source, ...view, only: latest.only }
   useViewLink(selection, position, last)
   const messages = useMessages(selection, start, isLive, () => goTo(NEWEST))
-  const { run, error = floor.error ?? latest.error } = messages
+  const { error = floor.error ?? latest.error } = messages
+  const isSelected = last.trim() === '' || floor.value !== undefined
+  const run = isSelected ? messages.run : undefined
   const hasStatus = isLatest ? latest.value !== undefined : isSearch(selection)
   const isEmpty = run?.count === 0 && !isSearch(selection)
   return (
     <>
       <div class="tools">
-        {detail.partitions.length > 1 && (
-          <PartitionSelect partition={partition} detail={detail} onChange={setPartition} />
-        )}
-        <PositionBar {...position} isLive={isLive} />
+        <PartitionSelect partition={partition} detail={detail} onChange={setPartition} />
+        <PositionBar {...position} isLive={isLive} canFollow={!isLatest} />
         <span class="gap" />
-        <Transfer selection={selection} onImported={() => goTo(NEWEST)} />
+        <Transfer selection={selection} canRead={isSelected} onImported={() => goTo(NEWEST)} />
         <button type="button" class="main" onClick={() => setDraft({})}>
           Produce
         </button>
@@ -69,7 +69,7 @@ export function Messages({ topic, detail, place, kafka }: MessagesProps) {
         <TopicViewOptions {...options} />
       </FilterForm>
       <TimeRangeStatus times={times} onClear={position.clearTimes} />
-      {error && <ErrorAlert error={error} />}
+      <QueryStatus value={run} error={error} />
       {isLatest && <LatestStatus {...latest} />}
       {run && hasStatus && <SearchStatus {...messages} run={run} />}
       {isEmpty && <NoRecords times={times} />}
@@ -178,20 +178,21 @@ interface PartitionSelectProps {
   readonly onChange: (partition: string) => void
 }
 
-const PartitionSelect = ({ partition, detail, onChange }: PartitionSelectProps) => (
-  <Select
-    label="Partition"
-    hideLabel
-    value={partition}
-    onValue={onChange}
-    options={[
-      [ALL, 'All partitions'],
-      ...detail.partitions.map((each) => {
-        return [String(each.partition), `Partition ${each.partition}`] as const
-      }),
-    ]}
-  />
-)
+const PartitionSelect = ({ partition, detail, onChange }: PartitionSelectProps) =>
+  detail.partitions.length > 1 && (
+    <Select
+      label="Partition"
+      hideLabel
+      value={partition}
+      onValue={onChange}
+      options={[
+        [ALL, 'All partitions'],
+        ...detail.partitions.map((each) => {
+          return [String(each.partition), `Partition ${each.partition}`] as const
+        }),
+      ]}
+    />
+  )
 
 const NoRecords = ({ times }: { times: TimeRange }) => (
   <EmptyState title={times.fromMs === undefined ? 'No records' : 'No records since that time'}>

@@ -1,4 +1,6 @@
 import { useState } from 'preact/hooks'
+import { PURGE_NEEDS_DELETE_POLICY } from '../../../protocol/error-remedies.js'
+import { parseInteger } from '../../../util/input-values.js'
 import { isUnderReplicated } from '../../replication.js'
 import type { TopicDetail } from '../../topics/topic-views.js'
 import { post, request } from '../api.js'
@@ -6,7 +8,7 @@ import { ConfirmButton } from '../components/confirm-button.js'
 import { Dialog } from '../components/dialog.js'
 import { Tag } from '../components/display.js'
 import { Form, TextField } from '../components/form.js'
-import { formatBytes } from '../components/format.js'
+import { formatBytes, formatCount } from '../components/format.js'
 import { ReplicationTag } from '../components/replication-tag.js'
 import { type Column, Table } from '../components/table.js'
 import { linkTo, navigate } from '../location.js'
@@ -15,6 +17,10 @@ interface PartitionsProps {
   readonly detail: TopicDetail
   readonly reload: () => void
 }
+const SCHEMAS_TOPIC = '_schemas'
+const SCHEMAS_LOSS =
+  ' This topic stores the schema registry: every schema is lost, and records that use one can no longer be decoded.'
+
 type Partition = TopicDetail['partitions'][number]
 
 const columnsOf = (topic: string): readonly Column<Partition>[] => [
@@ -79,7 +85,8 @@ const columnsOf = (topic: string): readonly Column<Partition>[] => [
 ]
 
 export function Partitions({ detail, reload }: PartitionsProps) {
-  const { name, partitions, messages, isInternal } = detail
+  const { name, topicId, partitions, messages, isInternal } = detail
+  const options = { query: { topicId } }
   const [isAdding, setAdding] = useState(false)
   const path = `api/topics/${encodeURIComponent(name)}`
   return (
@@ -97,49 +104,57 @@ export function Partitions({ detail, reload }: PartitionsProps) {
         </button>
         <ConfirmButton
           action="Delete all records"
+          target={topicId}
+          obstacle={purgeObstacle(detail)}
           disabled={messages === 0}
           onConfirm={async () => {
-            await post(`${path}/purge`)
+            await post(`${path}/purge`, {}, options)
             reload()
           }}
         >
           All records in {name} will be deleted. The topic remains, and its offsets are not reset.
+          {name === SCHEMAS_TOPIC && SCHEMAS_LOSS}
         </ConfirmButton>
         <ConfirmButton
           action="Delete topic"
+          target={topicId}
           disabled={isInternal}
           onConfirm={async () => {
-            await request('DELETE', path, undefined)
+            await request('DELETE', path, undefined, options)
             navigate(linkTo(['topics']))
           }}
         >
-          {name} and all its records will be deleted.
+          {name} and all its records will be deleted.{name === SCHEMAS_TOPIC && SCHEMAS_LOSS}
         </ConfirmButton>
       </div>
       {isAdding && (
-        <AddPartitions
-          name={name}
-          reload={reload}
-          from={partitions.length}
-          onClose={() => setAdding(false)}
-        />
+        <AddPartitions detail={detail} reload={reload} onClose={() => setAdding(false)} />
       )}
     </>
   )
 }
 
-interface AddProps {
-  readonly name: string
-  /** Current number of partitions. */
-  readonly from: number
-  readonly reload: () => void
+function purgeObstacle({ name, configs, unavailable }: TopicDetail): string | undefined {
+  const policy = configs.find((each) => each.name === 'cleanup.policy')?.value
+  if (policy && !policy.includes('delete'))
+    return `${name} is compacted, and ${PURGE_NEEDS_DELETE_POLICY}. Change it on the Configuration tab, or delete the topic.`
+  if (unavailable === 0) return undefined
+  return `${formatCount(unavailable, 'partition')} of ${name} cannot be reached. Start the stopped brokers first.`
+}
+
+interface AddProps extends PartitionsProps {
   readonly onClose: () => void
 }
 
-function AddPartitions({ name, from, reload, onClose }: AddProps) {
-  const [count, setCount] = useState(String(from + 1))
+function AddPartitions({ detail, reload, onClose }: AddProps) {
+  const [{ name, topicId, partitions }] = useState(detail)
+  const min = partitions.length + 1
+  const [count, setCount] = useState(String(min))
   const add = async () => {
-    await post(`api/topics/${encodeURIComponent(name)}/partitions`, { count: Number(count) })
+    const body = {
+      count: parseInteger('Total number of partitions', count, { min, max: 2 ** 31 - 1 }),
+    }
+    await post(`api/topics/${encodeURIComponent(name)}/partitions`, body, { query: { topicId } })
     reload()
     onClose()
   }
@@ -148,7 +163,6 @@ function AddPartitions({ name, from, reload, onClose }: AddProps) {
       <Form action="Add partitions" onSubmit={add}>
         <TextField
           label="Total number of partitions"
-          type="number"
           required
           value={count}
           onValue={setCount}

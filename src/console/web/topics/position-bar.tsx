@@ -11,13 +11,22 @@ const OLDEST: Start = { at: { edge: 'oldest' }, direction: 'after' }
 interface PositionBarProps {
   readonly times: TimeRange
   readonly isLive: boolean
+  /** Whether new records can be appended to the view. */
+  readonly canFollow: boolean
   readonly follow: (isLive: boolean) => void
   readonly goTo: (to: Start) => void
   readonly select: (to: Start, times: TimeRange) => void
 }
 
 /** Controls for moving through a topic, and for selecting a time range. */
-export const PositionBar = ({ times, isLive, follow, goTo, select }: PositionBarProps) => (
+export const PositionBar = ({
+  times,
+  isLive,
+  canFollow,
+  follow,
+  goTo,
+  select,
+}: PositionBarProps) => (
   <>
     <button type="button" onClick={() => goTo(OLDEST)}>
       Oldest
@@ -28,7 +37,12 @@ export const PositionBar = ({ times, isLive, follow, goTo, select }: PositionBar
     <button type="button" onClick={() => goTo(NEWEST)}>
       Newest
     </button>
-    <button type="button" aria-pressed={isLive} onClick={() => follow(!isLive)}>
+    <button
+      type="button"
+      aria-pressed={isLive}
+      disabled={!canFollow}
+      onClick={() => follow(!isLive)}
+    >
       Live
     </button>
   </>
@@ -44,7 +58,8 @@ function GoTo({ times, select }: Pick<PositionBarProps, 'times' | 'select'>) {
     const nowMs = Date.now()
     const at = text.trim() === '' ? OLDEST.at : parsePosition(text, nowMs)
     const fromMs = 'timeMs' in at ? at.timeMs : undefined
-    select({ at, direction: 'after' }, timeRange(fromMs, parseLimit('end', until, nowMs)))
+    const direction = 'edge' in at && at.edge === 'newest' ? 'before' : 'after'
+    select({ at, direction }, timeRange(fromMs, parseLimit('end', until, nowMs)))
   }
   return (
     <Form action="Go" inline disabled={text === '' && until === ''} onSubmit={submit}>

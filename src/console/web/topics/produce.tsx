@@ -6,13 +6,13 @@ import type { ProducedBatch } from '../../../record-io/write/topic-writer.js'
 import type { SchemaExample } from '../../schemas/example-job.js'
 import type { SubjectsOverview } from '../../schemas/overview.js'
 import type { EditedPlan } from '../../topics/resend.js'
-import { get, post, useQuery } from '../api.js'
+import { get, post, postQuery, useQuery } from '../api.js'
 import { Dialog } from '../components/dialog.js'
 import { Form, Select, TextField } from '../components/form.js'
 import { linkTo, navigate } from '../location.js'
 import { rawBytes } from './preview.js'
 import { needsSerializing, type Typed, TypedField, toPayload, typedOf } from './typed-field.js'
-import { pathOf } from './use-messages.js'
+import { mayBeWritten, pathOf } from './use-messages.js'
 
 /** Initial contents of the produce form. */
 export interface Draft {
@@ -39,7 +39,8 @@ interface ProduceProps {
 
 export function Produce(props: ProduceProps) {
   const { partitions, draft, latest, onClose, onProduced } = props
-  const [topic, setTopic] = useState(props.topic)
+  const [target, setTopic] = useState(props.topic)
+  const topic = target.trim()
   const isSameTopic = topic === props.topic
   const subjects = useSubjects()
   const originalKey: Typed = draft.key ? typedOf(draft.key) : { kind: 'none', text: '' }
@@ -74,7 +75,7 @@ export function Produce(props: ProduceProps) {
   return (
     <Dialog title={`Produce to ${topic}`} wide onClose={onClose}>
       <Form action={warnings.length > 0 ? 'Produce anyway' : 'Produce'} onSubmit={send}>
-        {draft.headers && <TopicField headers={draft.headers} value={topic} onValue={setTopic} />}
+        {draft.headers && <TopicField headers={draft.headers} value={target} onValue={setTopic} />}
         {isSameTopic && partitions > 1 && (
           <PartitionField
             count={partitions}
@@ -98,15 +99,21 @@ export function Produce(props: ProduceProps) {
           onTyped={setValue}
         />
         <HeaderFields headers={headers} onChange={setHeaders} />
-        {warnings.map((warning) => (
-          <div class="problem" role="alert" key={warning}>
-            {warning}
-          </div>
-        ))}
+        <ProduceWarnings warnings={warnings} />
       </Form>
     </Dialog>
   )
 }
+
+const ProduceWarnings = ({ warnings }: { warnings: readonly string[] }) => (
+  <>
+    {warnings.map((warning) => (
+      <div class="problem" role="alert" key={warning}>
+        {warning}
+      </div>
+    ))}
+  </>
+)
 
 const isSameContent = (a: Typed, b: Typed): boolean =>
   (['kind', 'text', 'subject', 'version', 'message'] as const).every(
@@ -114,11 +121,15 @@ const isSameContent = (a: Typed, b: Typed): boolean =>
   )
 
 const planEdited = (topic: string, record: object, isKeyEdited: boolean): Promise<EditedPlan> =>
-  post(`${pathOf(topic)}/edited-record`, { records: [record], isKeyEdited })
+  postQuery(`${pathOf(topic)}/edited-record`, { records: [record], isKeyEdited })
 
 async function produceRecord(topic: string, record: object): Promise<ProducedBatch> {
   const path = `${pathOf(topic)}/records`
-  const response = await post<{ produced: readonly ProducedBatch[] }>(path, { records: [record] })
+  const response = await post<{ produced: readonly ProducedBatch[] }>(
+    path,
+    { records: [record] },
+    { ifLost: mayBeWritten(topic) },
+  )
   return response.produced[0]!
 }
 

@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks'
 import type { TimeRange } from '../../../client/consumer/time-range.js'
 import type { ResendPreview, ResendResult } from '../../topics/resend.js'
-import { post, useQuery } from '../api.js'
+import { post, postQuery, useQuery } from '../api.js'
 import { Dialog } from '../components/dialog.js'
 import { ErrorAlert } from '../components/display.js'
 import { Form, TextField } from '../components/form.js'
@@ -9,8 +9,10 @@ import { formatCount } from '../components/format.js'
 import { linkTo } from '../location.js'
 import { ResumeField } from './resume-field.js'
 import { lateWarnings, TimeRangeNote } from './time-range.js'
-import { pathOf } from './use-messages.js'
+import { mayBeWritten, pathOf } from './use-messages.js'
 import { Warnings } from './warnings.js'
+
+type Preview = ResendPreview & { readonly topicId: string }
 
 interface ResendProps {
   readonly topic: string
@@ -25,7 +27,7 @@ export function Resend(props: ResendProps) {
   // A debounced filter can still change after the dialog has opened.
   const [selection] = useState(props.selection)
   const { value: preview, error } = useQuery(
-    (signal) => post<ResendPreview>(`${pathOf(topic)}/resend`, selection, { signal }),
+    (signal) => postQuery<Preview>(`${pathOf(topic)}/resend`, selection, { signal }),
     [],
   )
   return (
@@ -37,9 +39,9 @@ export function Resend(props: ResendProps) {
   )
 }
 
-function Confirmation(props: ResendProps & { readonly preview: ResendPreview }) {
+function Confirmation(props: ResendProps & { readonly preview: Preview }) {
   const { topic, selection, preview, onClose } = props
-  const { count, uncommitted, origins, until } = preview
+  const { count, uncommitted, origins, until, topicId } = preview
   const allHaveOrigins = origins.reduce((sum, each) => sum + each.count, 0) === count
   const [to, setTo] = useState(allHaveOrigins && origins.length === 1 ? origins[0]!.topic : '')
   const [{ resent, warnings }, setResult] = useState<ResendResult>({ warnings: [] })
@@ -52,7 +54,9 @@ function Confirmation(props: ResendProps & { readonly preview: ResendPreview }) 
       resume: resume || undefined,
       ignoreWarnings,
     }
-    setResult(await post<ResendResult>(`${pathOf(topic)}/resend`, { ...selection, until, confirm }))
+    const body = { ...selection, until, topicId, confirm }
+    const ifLost = mayBeWritten(confirm.to ?? 'their original topics')
+    setResult(await post<ResendResult>(`${pathOf(topic)}/resend`, body, { ifLost }))
   }
   if (resent) {
     return (

@@ -2,7 +2,7 @@ import { useState } from 'preact/hooks'
 import { hasInternalName } from '../../../client/topic-selection.js'
 import type { topicsOverview } from '../../topics/topic-views.js'
 import { get, useQuery } from '../api.js'
-import { EmptyState, ErrorAlert, Tag } from '../components/display.js'
+import { EmptyState, QueryStatus, Tag } from '../components/display.js'
 import { formatBytes, formatCount, formatNumber } from '../components/format.js'
 import { GlossaryText } from '../components/glossary-text.js'
 import { type Column, Table } from '../components/table.js'
@@ -67,14 +67,15 @@ export function TopicList({ search }: { search: string }) {
   const [selected, setSelected] = useState<string>()
   const { value, error } = useQuery(
     (signal) => get<Overview>('api/topics', { query: { search, all }, signal }),
-    [search, all],
+    [search],
     POLL_MS,
+    [all],
   )
   const clients = useClientColumns()
   const topics = value?.topics ?? []
   return (
     <>
-      {error && <ErrorAlert error={error} />}
+      <QueryStatus value={value} error={error} />
       {value?.total === 0 ? (
         <EmptyState title={search === '' ? 'No topics yet' : `No topics match "${search}"`}>
           {search === '' && (

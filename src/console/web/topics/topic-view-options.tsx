@@ -34,12 +34,6 @@ export function TopicViewOptions(options: ReturnType<typeof useViewOptions>) {
 
 const LastField = (props: { value: string; onValue: (value: string) => void }) => (
   <div class="last">
-    <TextField
-      label="Show only the last N records"
-      hideLabel
-      type="number"
-      placeholder="Last N"
-      {...props}
-    />
+    <TextField label="Show only the last N records" hideLabel placeholder="Last N" {...props} />
   </div>
 )

@@ -1,6 +1,6 @@
 import type { TopicDetail } from '../../topics/topic-views.js'
 import { get, useQuery } from '../api.js'
-import { ErrorAlert } from '../components/display.js'
+import { QueryStatus } from '../components/display.js'
 import { formatBytes, formatCount } from '../components/format.js'
 import { GlossaryText } from '../components/glossary-text.js'
 import { Tabs } from '../components/tabs.js'
@@ -49,7 +49,7 @@ export function TopicView({ topic, tab, place, kafka }: TopicViewProps) {
           </small>
         )}
       </header>
-      {error && <ErrorAlert error={error} />}
+      <QueryStatus value={detail} error={error} />
       {detail && <TopicClientsLine key={topic} topic={topic} />}
       {detail && (
         <Tabs

@@ -6,7 +6,7 @@ import {
   untestedWarnings,
 } from '../../../record-io/display/untested-records.js'
 import type { Offsets } from '../../topics/positions.js'
-import { post } from '../api.js'
+import { postQuery } from '../api.js'
 import { Dialog } from '../components/dialog.js'
 import { Form } from '../components/form.js'
 import { formatBytes, formatCount } from '../components/format.js'
@@ -19,22 +19,24 @@ import { Warnings } from './warnings.js'
 
 interface TransferProps {
   readonly selection: Selection
+  /** False while the selection is incomplete. */
+  readonly canRead: boolean
   readonly onImported: () => void
 }
 
 /** Exports records in the JSON Lines format of seed files, imports data files, and resends records. */
-export function Transfer({ selection, onImported }: TransferProps) {
+export function Transfer({ selection, canRead, onImported }: TransferProps) {
   const [shown, setShown] = useState<'export' | 'import' | 'resend'>()
   const onClose = () => setShown(undefined)
   return (
     <>
-      <button type="button" onClick={() => setShown('export')}>
+      <button type="button" disabled={!canRead} onClick={() => setShown('export')}>
         Export
       </button>
       <button type="button" onClick={() => setShown('import')}>
         Import
       </button>
-      <button type="button" onClick={() => setShown('resend')}>
+      <button type="button" disabled={!canRead} onClick={() => setShown('resend')}>
         {resendLabel(selection)}
       </button>
       {shown === 'resend' && (
@@ -80,7 +82,7 @@ interface Exported {
 function Export({
   selection,
   onClose,
-}: Omit<TransferProps, 'onImported'> & { onClose: () => void }) {
+}: Pick<TransferProps, 'selection'> & { onClose: () => void }) {
   const { topic, partition, conditions } = selection
   const wanted = bodyOf({ ...selection, withControl: false })
   const [status, setStatus] = useState('')
@@ -94,7 +96,7 @@ function Export({
     let isAtEnd = false
     let untested = NO_UNTESTED
     while (!isAtEnd && !isStopped.current && bytes < MAX_FILE_BYTES) {
-      const response = await post<Exported>(`${pathOf(topic)}/export`, { ...wanted, ...next })
+      const response = await postQuery<Exported>(`${pathOf(topic)}/export`, { ...wanted, ...next })
       const part = new Blob([response.lines])
       parts.push(part)
       bytes += part.size

@@ -1,5 +1,6 @@
 import type { DisplayBytes } from '../../../record-io/display/display-bytes.js'
-import { ApiError, post } from '../api.js'
+import { parseOptionalInteger } from '../../../util/input-values.js'
+import { ApiError, postQuery } from '../api.js'
 import { Select, TextField } from '../components/form.js'
 
 /** A key, value or header value in the produce form. */
@@ -88,12 +89,7 @@ export function TypedField({ label, typed, lines = 1, subjects, onTyped }: Typed
             value={subject}
             suggestions={subjects.names}
           />
-          <TextField
-            {...field('schema version', 'version')}
-            type="number"
-            placeholder="latest"
-            value={version}
-          />
+          <TextField {...field('schema version', 'version')} placeholder="latest" value={version} />
           <TextField
             {...field('message type', 'message')}
             placeholder="Protobuf only"
@@ -135,13 +131,14 @@ async function serialize(
   typed: Typed,
   onWarning: (message: string) => void,
 ): Promise<Payload> {
-  const { text: json, subject = '', version, message } = typed
-  const body = { json, ...(version && { version: Number(version) }), ...(message && { message }) }
+  const { text: json, subject = '' } = typed
+  const version = parseOptionalInteger('Schema version', typed.version ?? '', { min: 1 })
+  const body = { json, version, message: typed.message?.trim() || undefined }
   try {
-    const { base64, warnings = [] } = await post<{ base64: string; warnings?: readonly string[] }>(
-      `api/schemas/${encodeURIComponent(subject)}/serialize`,
-      body,
-    )
+    const { base64, warnings = [] } = await postQuery<{
+      base64: string
+      warnings?: readonly string[]
+    }>(`api/schemas/${encodeURIComponent(subject.trim())}/serialize`, body)
     for (const warning of warnings) onWarning(`Warning for the ${what}: ${warning}`)
     return { base64 }
   } catch (error) {

@@ -1,12 +1,13 @@
 import { useEffect, useRef, useState } from 'preact/hooks'
 import type { TimeRange } from '../../../client/consumer/time-range.js'
 import type { Condition } from '../../../record-io/display/record-filter.js'
+import { parseInteger } from '../../../util/input-values.js'
 import type { RecordColumn } from '../../topics/columns.js'
 import type { LatestValues } from '../../topics/latest-values.js'
 import type { MessagePage } from '../../topics/message-page.js'
 import type { Offsets, Position } from '../../topics/positions.js'
 import type { Deserializers } from '../../topics/standard-deserializers.js'
-import { type ApiError, post, toApiError, useFeed, useQuery } from '../api.js'
+import { type ApiError, postQuery, toApiError, useFeed, useQuery, useQuestion } from '../api.js'
 import { type Direction, type LoadPage, MessageWindow } from './message-window.js'
 
 /** The topic, partitions and filter to read. */
@@ -37,12 +38,16 @@ export interface Start {
 
 interface Shown {
   readonly run?: MessageWindow
+  /** The selection that the window belongs to. */
+  readonly question?: object
   /** Index of the initial row. */
   readonly first: number
   /** Incremented whenever the window is replaced. */
   readonly number: number
 }
 
+/** The server's limit for the last N records. */
+const MAX_LAST = 10_000
 const PAGE_ROWS = 200
 /** Live mode skips to the end when it falls further behind than this many offsets. */
 const MAX_BEHIND = 1000
@@ -75,11 +80,11 @@ export const pathOf = (topic: string): string => `api/topics/${encodeURIComponen
 export function useFloor(topic: string, partition: number | undefined, count: string) {
   return useQuery(
     async (signal) => {
-      if (count === '') return undefined
+      if (count.trim() === '') return undefined
       const partitions = partition === undefined ? undefined : [partition]
-      return post<Offsets>(
+      return postQuery<Offsets>(
         `${pathOf(topic)}/last`,
-        { count: Number(count), partitions },
+        { count: parseInteger('Last N', count, { min: 1, max: MAX_LAST }), partitions },
         { signal },
       )
     },
@@ -99,16 +104,19 @@ export function useMessages(
   isLive: boolean,
   onBehind: () => void,
 ) {
-  const [{ run, first, number }, setShown] = useState<Shown>({ first: 0, number: 0 })
+  const [shown, setShown] = useState<Shown>({ first: 0, number: 0 })
+  const { times, ...others } = selection
+  const question = useQuestion([...Object.values(others), times.fromMs, times.untilMs])
+  const { first, number } = shown
+  const run = shown.question === question ? shown.run : undefined
   const [error, setError] = useState<ApiError>()
   const [, setRevision] = useState(0)
   const [isSearching, setSearching] = useState(false)
   const searching = useRef<MessageWindow | undefined>(undefined)
   const { topic, columns } = selection
-  const deps = [...Object.values(selection), start]
 
   const fetchPage = (body: object, signal?: AbortSignal) =>
-    post<MessagePage>(
+    postQuery<MessagePage>(
       `${pathOf(topic)}/messages`,
       { ...bodyOf(selection), columns, ...body },
       { signal },
@@ -132,19 +140,20 @@ export function useMessages(
     setSearching(false)
   }
   useEffect(() => {
+    setError(undefined)
     const load: LoadPage = (at, direction) =>
       fetchPage({ at, direction, max: PAGE_ROWS, ...knownStarts(selection, next) })
     const next = new MessageWindow(load, isSearch(selection), changed)
     void next.start(start.at, start.direction).then((index) => {
       if (index < 0 && next.end === undefined) return
-      setShown((last) => ({ run: next, first: index, number: last.number + 1 }))
+      setShown((last) => ({ run: next, question, first: index, number: last.number + 1 }))
       if (isSearch(selection)) void search(next, start.direction)
     })
     return () => {
       next.stop()
       stop()
     }
-  }, deps)
+  }, [question, start])
   const fetchNew: FetchPage = (body, signal) =>
     fetchPage({ ...body, ...knownStarts(selection, run!) }, signal)
   const feedError = useLive(run, fetchNew, isLive, onBehind)
@@ -191,3 +200,7 @@ function useLive(
 /** Returns the number of offsets after a page. */
 const remaining = ({ after, ends }: MessagePage): number =>
   Object.entries(ends).reduce((sum, [each, end]) => sum + end - (after[+each] ?? end), 0)
+
+/** Explains a write that got no response. */
+export const mayBeWritten = (topic: string): string =>
+  `The records may have been written. Look at the newest records of ${topic} before you repeat this, because that can write them twice.`

@@ -2,7 +2,7 @@ import { useRef } from 'preact/hooks'
 import type { MessageRow } from '../../../record-io/display/message-row.js'
 import type { RecordState } from '../../topics/record-states.js'
 import type { TopicDetail } from '../../topics/topic-views.js'
-import { post, useQuery } from '../api.js'
+import { postQuery, useQuery } from '../api.js'
 import type { MessageWindow } from './message-window.js'
 import { pathOf } from './use-messages.js'
 
@@ -28,7 +28,7 @@ export function useRecordStates(run: MessageWindow, { name, partitions }: TopicD
         offset,
         timestampMs,
       }))
-      const states = await post<readonly RecordState[]>(
+      const states = await postQuery<readonly RecordState[]>(
         `${pathOf(name)}/record-states`,
         { records },
         { signal },

@@ -1,33 +1,39 @@
-import type {
-  ActiveProducer,
-  TransactionsOverview,
-} from '../../../observe/diagnosis/evidence/transactions.js'
+import { useState } from 'preact/hooks'
+import type { ActiveProducer } from '../../../observe/diagnosis/evidence/transactions.js'
+import type { TransactionsState } from '../../transactions/routes.js'
 import { get, post, useQuery } from '../api.js'
 import { ConfirmButton } from '../components/confirm-button.js'
-import { EmptyState, ErrorAlert, Tag, type Tone } from '../components/display.js'
-import { formatCount, formatDuration } from '../components/format.js'
+import { EmptyState, QueryStatus, Tag, type Tone } from '../components/display.js'
+import { SearchField } from '../components/form.js'
+import { formatCount, formatDuration, formatNumber } from '../components/format.js'
 import { GlossaryText } from '../components/glossary-text.js'
 import { type Column, FitToRows, Table } from '../components/table.js'
 import { linkTo } from '../location.js'
 
 const POLL_MS = 1000
+/** The broker reads every producer for each poll. */
+const LONG_LIST_POLL_MS = 10_000
 const NONE = '–'
 
-type TransactionsState = TransactionsOverview & { readonly nowMs: number }
 type Transaction = TransactionsState['transactions'][number]
 type HeldBack = TransactionsState['heldBack'][number]
 
 /** Shows transactions, the partitions that they block, and idempotent producers. */
 export function TransactionsPage() {
+  const [search, setSearch] = useState('')
+  const [pollMs, setPollMs] = useState(POLL_MS)
   const { value, error, reload } = useQuery(
-    (signal) => get<TransactionsState>('api/transactions', { signal }),
-    [],
-    POLL_MS,
+    async (signal) => {
+      const state = await get<TransactionsState>('api/transactions', { query: { search }, signal })
+      if (truncationsIn(state).length > 0) setPollMs(LONG_LIST_POLL_MS)
+      return state
+    },
+    [search],
+    pollMs,
   )
-  if (value === undefined) return error ? <ErrorAlert error={error} /> : null
-  const { transactions, producers, heldBack, nowMs } = value
-  const gaps = gapsIn(value)
-  if (transactions.length + producers.length + gaps.length === 0 && !error) {
+  const isEmpty =
+    value && value.transactions.length + value.producers.length + gapsIn(value).length === 0
+  if (isEmpty && search === '' && !error) {
     return (
       <EmptyState title="No transactions yet">
         <p>
@@ -38,8 +44,26 @@ export function TransactionsPage() {
   }
   return (
     <>
-      <h1>Transactions and producers</h1>
-      {error && <ErrorAlert error={error} />}
+      <div class="tools">
+        <h1>Transactions and producers</h1>
+        <SearchField
+          label="Filter by transactional ID, producer ID or topic"
+          value={search}
+          onValue={setSearch}
+        />
+      </div>
+      <QueryStatus value={value} error={error} />
+      {value && <Overview value={value} reload={reload} />}
+    </>
+  )
+}
+
+function Overview({ value, reload }: { value: TransactionsState; reload: () => void }) {
+  const { transactions, producers, heldBack, nowMs } = value
+  const gaps = gapsIn(value)
+  const truncations = truncationsIn(value)
+  return (
+    <>
       {gaps.length > 0 && (
         <div class="problem" role="alert">
           {gaps.join(' ')}
@@ -72,9 +96,26 @@ export function TransactionsPage() {
         rowAt={(index) => producers[index]}
         keyOf={({ topic, partition, producerId }) => `${producerId}/${partition}/${topic}`}
       />
+      {truncations.length > 0 && (
+        <small>
+          Showing {truncations.join(' and ')}: the open ones, and then the latest. The filter covers
+          all of them.
+        </small>
+      )}
     </>
   )
 }
+
+const LISTS = [
+  ['heldBack', 'blocked partitions'],
+  ['transactions', 'transactional IDs'],
+  ['producers', 'producers'],
+] as const
+
+const truncationsIn = (state: TransactionsState): readonly string[] =>
+  LISTS.filter(([list]) => state[list].length < state.totals[list]).map(
+    ([list, noun]) => `${state[list].length} of ${formatNumber(state.totals[list])} ${noun}`,
+  )
 
 /** Describes the data that is missing from the page. */
 const gapsIn = ({
@@ -124,7 +165,8 @@ function BlockingTransaction({
   const producerName = by && (by.transactionalId ?? `producer ${by.producerId}`)
   const groups = [...new Set(held.flatMap((each) => each.groups))]
   const abort = async () => {
-    await post('api/transactions/abort', { topic, partition, producerId: by!.producerId })
+    const { producerId, transactionStart } = by!
+    await post('api/transactions/abort', { topic, partition, producerId, transactionStart })
     reload()
   }
   return (
@@ -156,7 +198,12 @@ function BlockingTransaction({
         </p>
       </div>
       {by && (
-        <ConfirmButton action="Abort transaction" to={producerName ?? ''} onConfirm={abort}>
+        <ConfirmButton
+          action="Abort transaction"
+          to={producerName ?? ''}
+          target={`${by.producerId}/${by.transactionStart}`}
+          onConfirm={abort}
+        >
           {by.isHanging
             ? `Consumers with read_committed will skip its records in ${topic}-${partition}.`
             : `Consumers with read_committed will skip all records that ${producerName} wrote in this transaction, in every partition. If the producer is still running, it is fenced and must be restarted.`}
@@ -231,7 +278,7 @@ function Fence({ transactionalId, reload }: { transactionalId: string; reload: (
     reload()
   }
   return (
-    <ConfirmButton action="Fence" to={transactionalId} onConfirm={fence}>
+    <ConfirmButton action="Fence" to={transactionalId} target={transactionalId} onConfirm={fence}>
       {transactionalId} gets a new producer epoch, as if another producer had started with this ID.
       Any open transaction is aborted, and the current producer fails with{' '}
       <code>INVALID_PRODUCER_EPOCH</code> or <code>PRODUCER_FENCED</code>.
