@@ -106,6 +106,7 @@ t.test('injects faults, advances the clock and resets the broker', async (t) => 
   await page.getByText('Reset complete.').waitFor()
   t.equal(await broker.topic('orders').count(), 0)
   await page.getByRole('button', { name: 'Undo the last reset' }).click()
+  await page.getByRole('dialog').getByRole('button', { name: 'Undo the last reset' }).click()
   await page.getByText('Reset undone.').waitFor()
   t.equal(await broker.topic('orders').count(), 1)
 })

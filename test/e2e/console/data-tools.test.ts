@@ -201,6 +201,7 @@ t.test('lists and filters ACLs', async (t) => {
   await rowOf(page, 'User:bobDENYREADGROUPbillingLITERAL*').waitFor()
   await screenshot(page, 'acls')
   await page.getByLabel('Filter by principal').fill('alice write')
+  await rows(page).first().waitFor()
   t.strictSame(await rows(page).allTextContents(), ['User:aliceALLOWWRITETOPICordersLITERAL*'])
 })
 

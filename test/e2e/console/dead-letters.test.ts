@@ -191,6 +191,7 @@ t.test('a failed import or resend continues with the token of its error', async 
     await click(page, 'Preview')
     await click(page, 'Produce all')
     await resume(topic, 'Produce the rest')
+    await click(page, 'Done')
     await page.getByRole('dialog').waitFor({ state: 'detached' })
     t.equal(await broker.topic(topic).count(), records.length)
   }
@@ -225,6 +226,7 @@ t.test(
     await page.getByLabel('Value subject').fill('orders-value')
     await click(page, 'Preview')
     await click(page, 'Produce all')
+    await click(page, 'Done')
     await page.getByRole('row', { name: /pear/ }).waitFor()
     t.equal(String((await broker.topic('orders').records())[1]!.valueBytes), '\0\0\0\0\x01\x08pear')
     await page.getByLabel('Text', { exact: true }).fill('pear')

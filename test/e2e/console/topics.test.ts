@@ -130,6 +130,8 @@ t.test('exports and imports messages, and changes a topic config', async (t) => 
   await page.getByRole('dialog').locator('input[type=file]').setInputFiles(file)
   await page.getByRole('button', { name: 'Preview' }).click()
   await page.getByRole('button', { name: 'Produce all' }).click()
+  await page.getByText('Produced 2 records to to.').waitFor()
+  await page.getByRole('button', { name: 'Done' }).click()
   await rowOf(page, '{"b":[1]}').waitFor()
   t.equal(await broker.topic('to').count(), 2)
 

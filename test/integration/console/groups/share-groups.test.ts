@@ -71,12 +71,15 @@ t.test('explains why a share group that started at the end is idle', async (t) =
     /^The group's start offset is the end of `jobs-0`.*share\.auto\.offset/,
   ])
 
-  const reset = { topic: 'jobs', to: 'earliest' }
+  const plan = { topic: 'jobs', to: 'earliest' }
+  const { body } = await control.request('POST', `/console/api/groups/${GROUP}/plan`, plan)
+  assertMatch(t, body, { steps: [{ topic: 'jobs', partition: 0, from: null, to: 0 }] })
+  const reset = { ...body, steps: [{ partition: 0, from: null, to: 0 }] }
   const refused = await control.request('POST', `/console/api/groups/${GROUP}/reset`, reset)
   t.match(refused.body.error?.message, /Stop them first: late/)
   await late.leave()
   const done = await control.request('POST', `/console/api/groups/${GROUP}/reset`, reset)
-  assertMatch(t, done.body, { steps: [{ topic: 'jobs', partition: 0, to: 0 }] })
+  t.equal(done.status, 200)
   const { partitions, findings } = await request<DiagnosedGroup>(`groups/${GROUP}`)
   assertMatch(t, partitions, [{ committed: 0, lag: 2 }])
   assertMatch(t, findings, [{ text: /^The group has no members, and a lag of 2/ }])

@@ -15,5 +15,5 @@ t.test('a date without a zone is local', async (t) => {
     t.equal(parseLimit('end', text, 0), Date.parse(expected), text)
   }
   t.strictSame(parsePosition('2026', 0), { offset: 2026 })
-  t.throws(() => parsePosition('2026-02-30', 0), /Invalid position/)
+  t.throws(() => parsePosition('2026-02-30', 0), /this date does not exist/)
 })
