@@ -25,7 +25,7 @@ async function start(t: Test, path: string) {
 t.test('a reset changes only the listed partitions, to the previewed offsets', async (t) => {
   const { broker, page } = await start(t, 'groups/billing')
   await click(page, 'Reset offsets')
-  await field(page, 'Partitions').fill('2 ')
+  await page.getByRole('textbox', { name: 'Partitions' }).fill('2 ')
   await field(page, 'Reset to').selectOption('time')
   await field(page, 'Time').fill('1h')
   await click(page, 'Preview changes')
@@ -152,7 +152,8 @@ t.test("a stopped broker does not show another one's configuration", async (t) =
   const cluster = await startCluster({ controlPort: 0 })
   t.teardown(() => cluster.close())
   const page = await openPage(t, cluster.controlUrl!, 'cluster/settings')
-  const row = page.getByRole('row', { name: /^advertised.listeners/ })
+  await page.getByRole('searchbox').fill('node.id')
+  const row = page.getByRole('row', { name: /^node.id/ })
   await row.waitFor()
   await cluster.brokers[2]!.stop()
   await field(page, 'Broker').selectOption('2')

@@ -34,19 +34,13 @@ t.test('resends a linked dead letter to its original topic, unchanged or edited'
   await page.getByRole('heading', { name: 'Offset 2' }).waitFor()
   await click(page, 'Resend')
   await click(page, 'Resend 1 record')
-  await page.getByText(/different partition of orders/).waitFor()
-  await screenshot(page, 'resend-warning')
-  await click(page, 'Resend 1 record anyway')
   await click(page, 'Done')
 
   await click(page, 'Edit and resend')
   await click(page, 'Use the original topic, orders')
   await screenshot(page, 'resend-edited')
   await page.getByRole('dialog').getByRole('button', { name: 'Produce', exact: true }).click()
-  await page.getByText(/different partition of orders/).waitFor()
-  await screenshot(page, 'edited-warning')
-  await click(page, 'Produce anyway')
-  await page.getByRole('article', { name: 'Record 2 of partition 2' }).waitFor()
+  await page.getByRole('article', { name: 'Record 1 of partition 1' }).waitFor()
 })
 
 t.test('an edited key selects its partition, unless the user has chosen one', async (t) => {

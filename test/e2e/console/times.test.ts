@@ -81,7 +81,7 @@ t.test("a reset's preview shows the next records", async (t) => {
   await click(page, 'Preview changes')
   await page.getByRole('row', { name: 't-0 0 5 2026-01-15 19:30:00.000+09:00' }).waitFor()
   await screenshot(page, 'time-reset')
-  t.match(await page.getByRole('dialog').textContent(), /The time zone is UTC\+09:00/)
+  t.match(await page.getByRole('dialog').textContent(), /local, currently UTC\+09:00/)
 })
 
 t.test('scrolls through partitions whose timestamps are equal', async (t) => {

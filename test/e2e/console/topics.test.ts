@@ -140,6 +140,7 @@ t.test('exports and imports messages, and changes a topic config', async (t) => 
   await page.getByRole('row', { name: /^retention.ms/ }).dblclick()
   await page.getByLabel('Value', { exact: true }).fill('60000')
   await page.getByRole('button', { name: 'Set' }).click()
+  await page.getByRole('button', { name: 'Change anyway' }).click()
   await page.getByRole('row', { name: /^retention.ms 60000 1 min topic override/ }).waitFor()
 })
 
