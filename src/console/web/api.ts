@@ -242,7 +242,7 @@ export function useAction(): ActionState {
 }
 
 /** Time in ms after which a pending query is reported. The query continues. */
-const OVERDUE_MS = 5000
+export const OVERDUE_MS = 5000
 
 const noResponse = (): ApiError =>
   new ApiError('NO_RESPONSE', `Still waiting for a response after ${OVERDUE_MS / 1000} s.`)

@@ -82,6 +82,19 @@ t.test('only a stricter clean-up needs a confirmation', async (t) => {
   await page.getByText('every schema is lost').waitFor()
 })
 
+t.test(
+  'a confirmation reports by itself that its target has ended, and closes with its page',
+  async (t) => {
+    const { broker, page } = await start(t, 'topics/orders/partitions')
+    await click(page, 'Delete topic')
+    await broker.topic('orders').delete()
+    await page.getByText('This has changed or ended').waitFor()
+    t.ok(await page.locator('dialog [type="submit"]').isDisabled())
+    await page.goto(page.url().replace('orders', 'copies'))
+    await page.getByRole('dialog').waitFor({ state: 'detached' })
+  },
+)
+
 t.test('a subject is trimmed, and is live while one of its versions is', async (t) => {
   const { page, go } = await start(t, 'schemas')
   await click(page, 'New schema')

@@ -10,7 +10,7 @@ import { startBroker, startCluster } from '../../../src/index.js'
 import type { ProblemMonitor } from '../../../src/observe/diagnosis/report/monitor.js'
 import { ACTIONS, type Action, QUERIES } from './actions.js'
 import { closeBrowser, newPage } from './browser.js'
-import { load, SEED } from './scene.js'
+import { load, rendered, SEED } from './scene.js'
 
 t.teardown(closeBrowser)
 
@@ -89,12 +89,23 @@ for (const [route, action] of Object.entries(ACTIONS)) {
           const { page, change, send } = await start(t, action)
           const isPoll = (request: Request): boolean =>
             request.method() === 'GET' &&
-            request.url().includes(action.path.split('/', 2).join('/'))
-          if (!isPolling)
-            await page.route('**/*', (each) => isPoll(each.request()) || each.fallback())
+            new URL(request.url()).pathname.endsWith(action.path.split('/', 2).join('/'))
+          let release = (): void => {}
+          const released = new Promise<void>((resolve) => {
+            release = resolve
+          })
+          await page.route('**/*', async (each) => {
+            if (isPoll(each.request())) await released
+            await each.fallback()
+          })
           const stateOf = await change!()
           const before = await stateOf()
-          if (isPolling) await (await page.waitForRequest(isPoll)).response()
+          if (isPolling) {
+            const polled = page.waitForResponse((each) => isPoll(each.request()))
+            release()
+            await (await polled).finished()
+            await rendered(page)
+          }
           if (await send.isEnabled()) await send.click({ force: true })
           t.ok(
             await isShown(page.getByRole('dialog').getByRole('alert').filter({ hasText: CHANGED })),

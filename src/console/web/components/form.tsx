@@ -1,6 +1,6 @@
 import type { ComponentChildren, TargetedEvent } from 'preact'
-import { useId } from 'preact/hooks'
-import { OUTCOME_UNKNOWN, useAction } from '../api.js'
+import { useEffect, useId, useState } from 'preact/hooks'
+import { OUTCOME_UNKNOWN, OVERDUE_MS, useAction } from '../api.js'
 import { ErrorAlert } from './display.js'
 
 interface FieldProps {
@@ -142,6 +142,18 @@ interface FormProps {
   readonly children?: ComponentChildren
 }
 
+/** Appears once a form has waited for so long that its response may be lost. */
+function Overdue() {
+  const [isDue, setDue] = useState(false)
+  useEffect(() => {
+    const timer = setTimeout(() => setDue(true), OVERDUE_MS)
+    return () => clearTimeout(timer)
+  }, [])
+  return isDue ? (
+    <small>Still waiting for samsa. Do not repeat a change: it can still take effect.</small>
+  ) : null
+}
+
 /** A form that disables its button while submitting and displays any error. */
 export function Form(props: FormProps) {
   const { action, onSubmit, disabled, dangerous, inline, children } = props
@@ -154,6 +166,7 @@ export function Form(props: FormProps) {
     <form class={inline ? 'inline' : undefined} aria-busy={isBusy} onSubmit={submit}>
       {children}
       {error && <ErrorAlert error={error} />}
+      {isBusy && !inline && <Overdue />}
       <button type="submit" class={dangerous ? 'dangerous' : 'main'} disabled={disabled || isBusy}>
         {action}
         {error?.code === OUTCOME_UNKNOWN && ' again'}

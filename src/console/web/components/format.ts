@@ -51,6 +51,7 @@ const SIZE_UNITS = ['bytes', 'kB', 'MB', 'GB', 'TB']
 
 /** Formats a size, such as `812 bytes` or `1.4 MB`. */
 export function formatBytes(bytes: number): string {
+  if (bytes === 1) return '1 byte'
   let unit = 0
   let size = bytes
   while (size >= 1000 && unit < SIZE_UNITS.length - 1) {

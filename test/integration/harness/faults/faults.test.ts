@@ -1,4 +1,6 @@
+import { Kafka } from 'kafkajs'
 import t from 'tap'
+import { startCluster } from '../../../../src/index.js'
 import { ApiKey } from '../../../../src/protocol/api-keys.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
 import { batchesOf, isChecksumValid } from '../../../../src/protocol/records/index.js'
@@ -269,12 +271,29 @@ t.test('selectors: transactional id, group, connection, broker', async (t) => {
   t.equal(fault.calls, 0)
   await client.request('Metadata', 9, metadataBody([]))
   t.equal(fault.calls, 1)
-  const elsewhere = broker.faults.error('*', 'UNKNOWN_SERVER_ERROR', { broker: 99 })
-  await client.request('Metadata', 9, metadataBody([]))
-  t.equal(elsewhere.calls, 0)
+  t.throws(
+    () => broker.faults.error('*', 'UNKNOWN_SERVER_ERROR', { broker: 99 }),
+    /there is no broker 99/,
+  )
   const here = broker.faults.error('*', 'UNKNOWN_SERVER_ERROR', { broker: broker.nodeId })
   await client.request('Metadata', 9, metadataBody([]))
   t.match(here, { calls: 1, hits: 1 })
+})
+
+t.test('a fault for one broker of a cluster does not affect another', async (t) => {
+  const cluster = await startCluster()
+  t.teardown(() => cluster.close())
+  const topic = await cluster.createTopic('orders', { partitions: 1, replicas: 1 })
+  const leader = cluster.leaderOf('orders')!.nodeId
+  const [here, elsewhere] = [leader, (leader + 1) % 3].map((broker) =>
+    cluster.faults.delay('Produce', 1, { broker }),
+  )
+  const producer = new Kafka(cluster.clients.kafkajs()).producer()
+  await producer.connect()
+  await producer.send({ topic: topic.name, messages: [{ value: 'a' }] })
+  await producer.disconnect()
+  t.strictSame([here!.calls, elsewhere!.calls], [1, 0])
+  await elsewhere!.stop()
 })
 
 t.test('triggers: the nth call, a probability from a seed, until', async (t) => {
