@@ -87,7 +87,7 @@ t.test(
   async (t) => {
     const { broker, page } = await start(t, 'topics/orders/partitions')
     await click(page, 'Delete topic')
-    await broker.topic('orders').delete()
+    await fetch(`${broker.controlUrl}/console/api/topics/orders`, { method: 'DELETE' })
     await page.getByText('This has changed or ended').waitFor()
     t.ok(await page.locator('dialog [type="submit"]').isDisabled())
     await page.goto(page.url().replace('orders', 'copies'))

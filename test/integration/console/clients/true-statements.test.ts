@@ -84,6 +84,7 @@ for (const hasJournal of [false, true]) {
       await fail('large', 'x'.repeat(2000))
       await broker.faults.error('Produce', 'NOT_LEADER_OR_FOLLOWER', { clientId: 'other' }).ready
       await fail('other', 'x')
+      if (!hasJournal) broker.journal.clear()
       const { problems } = await diagnosisOf(broker)
       t.strictSame(
         problems
