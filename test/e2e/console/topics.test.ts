@@ -130,6 +130,8 @@ t.test('exports and imports messages, and changes a topic config', async (t) => 
   await page.getByRole('dialog').locator('input[type=file]').setInputFiles(file)
   await page.getByRole('button', { name: 'Preview' }).click()
   await page.getByRole('button', { name: 'Produce all' }).click()
+  await page.getByText('Produced 2 records to to.').waitFor()
+  await page.getByRole('button', { name: 'Done' }).click()
   await rowOf(page, '{"b":[1]}').waitFor()
   t.equal(await broker.topic('to').count(), 2)
 
@@ -138,6 +140,7 @@ t.test('exports and imports messages, and changes a topic config', async (t) => 
   await page.getByRole('row', { name: /^retention.ms/ }).dblclick()
   await page.getByLabel('Value', { exact: true }).fill('60000')
   await page.getByRole('button', { name: 'Set' }).click()
+  await page.getByRole('button', { name: 'Change anyway' }).click()
   await page.getByRole('row', { name: /^retention.ms 60000 1 min topic override/ }).waitFor()
 })
 
