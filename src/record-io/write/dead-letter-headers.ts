@@ -19,6 +19,9 @@ const SPRING_PREFIXES = ['kafka_dlt-original-', 'kafka_original-', 'x-original-'
 const SHARE_PREFIX = '__dlq.errors.'
 /** Kafka Connect, Kafka Streams (KIP-1034) and share groups write their numbers as text. */
 const KAFKA_PREFIXES = ['__connect.errors.', '__streams.errors.', SHARE_PREFIX]
+const TOPIC_HEADERS = [...SPRING_PREFIXES, ...KAFKA_PREFIXES].map((prefix) => `${prefix}topic`)
+/** An application's own header, such as `original-topic` or `dlq.originalTopic`. Those of frameworks take precedence. */
+const OWN_TOPIC_HEADER = /original[-_.]?topic$/i
 /** The delivery attempts that Spring's retry topics have used. */
 export const ATTEMPTS_HEADER = 'retry_topic-attempts'
 const TOPIC_NAME = /^[\w.-]{1,249}$/
@@ -55,21 +58,20 @@ export function binaryInteger(header: Header): bigint | undefined {
 /** Returns the origin of the latest failure, because each failure can append its own headers. */
 export function originOf(headers: readonly Header[]): Origin | undefined {
   const newestFirst = [...headers].reverse()
-  const prefixes = [...SPRING_PREFIXES, ...KAFKA_PREFIXES]
-  for (const header of newestFirst) {
-    const prefix = prefixes.find((each) => header.key === `${each}topic`)
-    if (prefix === undefined) continue
-    const topic = textOf(header)
-    if (!TOPIC_NAME.test(topic)) return undefined
-    const field = (name: string): number | undefined => {
-      const found = newestFirst.find(({ key }) => key === prefix + name)
-      return found && numberOf(found)
-    }
-    const offset = field('offset')
-    const shareOffset = prefix === SHARE_PREFIX ? offset : undefined
-    return { topic, partition: field('partition'), offset, shareOffset }
+  const header =
+    newestFirst.find(({ key }) => TOPIC_HEADERS.includes(key)) ??
+    newestFirst.find(({ key }) => OWN_TOPIC_HEADER.test(key))
+  if (header === undefined) return undefined
+  const topic = textOf(header)
+  if (!TOPIC_NAME.test(topic)) return undefined
+  const prefix = header.key.slice(0, -'topic'.length).toLowerCase()
+  const field = (name: string): number | undefined => {
+    const found = newestFirst.find(({ key }) => key.toLowerCase() === prefix + name)
+    return found && numberOf(found)
   }
-  return undefined
+  const offset = field('offset')
+  const shareOffset = prefix === SHARE_PREFIX ? offset : undefined
+  return { topic, partition: field('partition'), offset, shareOffset }
 }
 
 function numberOf(header: Header): number | undefined {
