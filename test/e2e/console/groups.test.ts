@@ -57,6 +57,15 @@ t.test('shows the partition assignment and rebalances of a group', async (t) => 
   await owners.getByText('second').waitFor()
 })
 
+t.test('explains the lag of a group', async (t) => {
+  const page = await openPage(t, (await start(t)).controlUrl!, 'groups/idle')
+  const answers = page.getByRole('region', { name: 'About the lag' })
+  t.match(
+    await answers.textContent(),
+    /Age: The oldest unread record.*Cause: The group has no members/,
+  )
+})
+
 t.test('resets offsets once the group is empty', async (t) => {
   const broker = await start(t)
   const consumer = await join(t, broker, 'biller')

@@ -47,7 +47,11 @@ t.test('the monitor reports a slow group but not a batch job, and stops when unu
   assertMatch(t, await problems(), [
     {
       id: 'growing-lag:group:slow',
-      findings: [{ text: /^The lag has grown from 15 to 60 in 90 s/ }],
+      cause: /^`orders-0` has 100 % of the lag, and is the only partition/,
+      remedy: /add partitions and consumers/,
+      findings: [
+        { text: /^The lag has grown from 15 to 60 in 90 s.* the group committed 0.17 records/ },
+      ],
     },
   ])
   t.strictSame(

@@ -218,6 +218,8 @@ const MANY_RECORDS = 100
  * A partition is skewed if it has at least half of the records and this multiple of an even share.
  */
 const SKEW_FACTOR = 1.6
+/** With a smaller share, it needs this multiple of the records of every other partition. */
+const LEAD_FACTOR = 2.5
 
 /** Reports topics whose records are concentrated in one partition. */
 function skewedPartitions({ group: { partitions } }: DiagnosisContext): readonly Finding[] {
@@ -229,8 +231,9 @@ function skewedPartitions({ group: { partitions } }: DiagnosisContext): readonly
     const total = all.reduce((sum, each) => sum + sizeOf(each), 0)
     const most = all.reduce((a, b) => (sizeOf(b) > sizeOf(a) ? b : a))
     const share = sizeOf(most) / total
-    if (total < MANY_RECORDS || all.length < 2 || share < Math.max(0.5, SKEW_FACTOR / all.length))
-      return []
+    const leads = all.every((each) => each === most || sizeOf(most) >= LEAD_FACTOR * sizeOf(each))
+    const minShare = Math.max(leads ? 0.25 : 0.5, SKEW_FACTOR / all.length)
+    if (total < MANY_RECORDS || all.length < 2 || share < minShare) return []
     const text = `${partitionName(most)} has ${Math.round(share * 100)} % of the offsets of ${topic}.`
     return [finding('skewed-partitions', text, { see: ['topics', topic] })]
   })

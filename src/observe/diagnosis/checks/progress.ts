@@ -12,20 +12,6 @@ export const STALL_MS = 70_000
 /** Duration of a pause in fetches or commits that is worth reporting. */
 export const INACTIVE_MS = 10_000
 
-export function* growingLags({ groups, lagHistories, nowMs }: Evidence): Iterable<SubjectFinding> {
-  for (const { groupId, partitions } of groups) {
-    const { growingSince: start, points = [] } = lagHistories?.get(groupId) ?? {}
-    const [largest] = partitions.toSorted((a, b) => (b.lag ?? 0) - (a.lag ?? 0))
-    if (start === undefined || !largest?.lag) continue
-    const text = `The lag has grown from ${start.lag} to ${points.at(-1)!.lag} in ${formatDuration(nowMs - start.atMs)}. It is largest in \`${partitionName(largest)}\`.`
-    const members = largest.owner === null ? [] : [largest.owner]
-    yield about(
-      groupSubject(groupId),
-      finding('growing-lag', text, { see: ['topics', largest.topic], members }),
-    )
-  }
-}
-
 /** Returns the open connections on which the owner of a partition may fetch it. */
 export function currentReaders(place: ConsumedPartition, { history }: Evidence): readonly Reader[] {
   const owner = place.owners.at(-1)!

@@ -1,11 +1,15 @@
+import { OffsetSamples } from '../../inspect/lag-rates.js'
 import type { GroupDetail, ReadPartition } from './group-detail.js'
 import { totalLag } from './group-lag.js'
+import { lagRows } from './lag-rows.js'
 
 export const HISTORY_MS = 10 * 60_000
 /** The lag is compared between three periods of this length. */
 const PERIOD_MS = 30_000
 export const GROWTH_MS = 3 * PERIOD_MS
 const MIN_GROWTH = 10
+/** The number of samples by partition, which cover about 90 s. */
+const OFFSET_SAMPLES = 20
 
 export interface LagPoint {
   readonly atMs: number
@@ -25,6 +29,7 @@ export class LagHistory {
   growingSince: LagPoint | undefined
   /** The time of the latest sample, also if its lag was unknown. */
   sampledMs = Number.NEGATIVE_INFINITY
+  readonly offsets = new OffsetSamples(OFFSET_SAMPLES)
   #samples: readonly Sample[] = []
   /** Earlier samples do not count for a growth. */
   #startMs = 0
@@ -37,6 +42,7 @@ export class LagHistory {
 
   add({ members, partitions }: Pick<GroupDetail, 'members' | 'partitions'>, atMs: number): void {
     this.sampledMs = atMs
+    this.offsets.add(lagRows(partitions), atMs)
     // A consumer that starts is not responsible for the earlier lag, nor one that stops for the later.
     if (this.#isEmpty !== (members.length === 0)) this.#restart(atMs)
     this.#isEmpty = members.length === 0

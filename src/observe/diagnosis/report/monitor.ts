@@ -83,6 +83,11 @@ export class ProblemMonitor {
     return { evidence, diagnosis: { ...found, limitations } }
   }
 
+  /** By group id. */
+  get lagHistories(): ReadonlyMap<string, LagHistory> {
+    return this.#lagHistories
+  }
+
   /** Returns a group's recent lag, with times on the clock of `nowMs`. */
   lagOf(groupId: string, nowMs: number): readonly LagPoint[] {
     const shiftMs = nowMs - this.#nowMs

@@ -1,3 +1,4 @@
+import { explainLag } from './remedies/consumers.js'
 import { useMurmur2 } from './remedies/producers.js'
 import type { Rule } from './rule.js'
 
@@ -118,9 +119,9 @@ export const PRODUCER_RULES = {
   },
   'skewed-partitions': {
     tone: 'info',
-    title: 'One partition has most records',
+    title: 'One partition has far more records',
     cause: 'The records have few distinct keys, or the producer selects the partition.',
-    remedy: 'Use keys with more distinct values.',
+    remedy: (context) => ['Use keys with more distinct values.', explainLag(context)],
   },
   'retry-without-idempotence': {
     tone: 'warn',

@@ -1,6 +1,7 @@
 import { MEMBER_SYMPTOMS } from './membership.js'
 import {
   commitProgress,
+  explainLag,
   handleFailure,
   inspectRetried,
   installCodec,
@@ -60,7 +61,7 @@ export const PROGRESS_RULES = {
     tone: 'warn',
     title: 'Lag keeps growing',
     cause: 'The group processes records more slowly than they are produced.',
-    remedy: 'Make the handler faster, or add partitions and consumers.',
+    remedy: (context) => ['Make the handler faster.', explainLag(context)],
   },
   'offset-out-of-range': {
     tone: 'bad',
@@ -105,7 +106,7 @@ export const PROGRESS_RULES = {
     tone: 'info',
     title: 'Member is processing earlier records',
     cause: 'A consumer fetches more records when its handler has finished those that it has.',
-    remedy: 'If it is too slow, make the handler faster, or add partitions and consumers.',
+    remedy: (context) => ['If it is too slow, make the handler faster.', explainLag(context)],
   },
   'retried-record': {
     tone: 'info',

@@ -160,6 +160,8 @@ t.test('a partition that has most of the offsets is reported', async (t) => {
     diagnose(sized([3, 190, 4, 3])),
     'skewed-partitions: orders-1 has 95 % of the offsets of orders.',
   )
+  t.match(diagnose(sized([499, 70, 150, 70, 141, 70])), /orders-0 has 50 %/)
+  t.equal(diagnose(sized([450, 70, 200, 70, 140, 70])), '')
   t.equal(diagnose(sized([60, 50, 40, 50])), '')
   t.equal(diagnose(sized([1, 90])), '', 'too few records')
 })

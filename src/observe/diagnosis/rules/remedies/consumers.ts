@@ -22,6 +22,10 @@ export const keepSession: Remedy = ({ library, setting }) => [
   `If the pause is needed, raise ${setting('session.timeout.ms')} above its duration and above three heartbeat intervals.`,
 ]
 
+export const explainLag = ({ groupId, command }: RemedyContext): string | false =>
+  groupId !== undefined &&
+  `If the group lags, ${command('groups describe --lag', [groupId])} shows whether a key, a partition or a consumer is the cause.`
+
 export const closeOnExit: Remedy = ({ library }) => [
   library === 'NestJS'
     ? 'Call `app.enableShutdownHooks()`, which closes the consumer on `SIGTERM` and `SIGINT`.'

@@ -1,0 +1,194 @@
+import t from 'tap'
+import { analyzeLag } from '../../../src/observe/inspect/lag-analysis.js'
+import { type LagRow, OffsetSamples, trendOf } from '../../../src/observe/inspect/lag-rates.js'
+import { lagAnswers } from '../../../src/observe/inspect/lag-text.js'
+import { watchLag } from '../../../src/operations/lag-watch.js'
+import { assertMatch } from '../../support/assert-match.js'
+import { startKafka } from '../../support/client/kafka-fixture.js'
+import { commandLine } from '../../support/command-line.js'
+
+const START_MS = Date.now() - 3_600_000
+const recordsOf = (partition: number, count: number, keyOf: (i: number) => string | null) =>
+  Array.from({ length: count }, (_, i) => ({
+    partition,
+    key: keyOf(i),
+    value: 'x',
+    timestamp: START_MS + i * 1000,
+  }))
+const topicWith = (first: number, keyOf: (i: number) => string | null = String) => ({
+  partitions: 4,
+  records: [0, 1, 2, 3].flatMap((partition) =>
+    partition === 0 ? recordsOf(0, first, keyOf) : recordsOf(partition, 100, String),
+  ),
+})
+const topics = {
+  even: topicWith(100),
+  keyed: topicWith(400, (i) => (i % 4 === 0 ? `${i}` : 'acme')),
+  varied: topicWith(400, (i) => `${i % 3}`),
+  keyless: topicWith(400, () => null),
+}
+const groups = { idle: { offsets: { even: 60 } } }
+const { broker, kafka } = await startKafka(t, { seed: { topics, groups }, controlPort: 0 })
+
+function rowsOf(topic: keyof typeof topics, lags: readonly number[], owners = 'aabb'): LagRow[] {
+  return lags.map((lag, partition) => {
+    const end = partition === 0 && topic !== 'even' ? 400 : 100
+    const owner = owners[partition] === '-' ? null : owners[partition]!
+    return {
+      topic,
+      partition,
+      owner,
+      lag,
+      position: end - lag,
+      logStartOffset: 0,
+      highWatermark: end,
+      lastStableOffset: end,
+    }
+  })
+}
+
+async function analyze(
+  rows: readonly LagRow[],
+  samples?: OffsetSamples,
+  wallMs = START_MS + 600_000,
+) {
+  const members = ['a', 'b'].map((id) => ({ memberId: id, clientId: `worker-${id}` }))
+  const analysis = (await analyzeLag(kafka.brokers, { rows, members, samples, wallMs }))!
+  return { ...analysis, answers: lagAnswers(analysis) }
+}
+
+t.test('the age is that of the oldest record, and not of the largest lag', async (t) => {
+  const { oldest, answers } = await analyze(rowsOf('keyed', [200, 0, 90, 0]))
+  t.strictSame(oldest, { topic: 'keyed', partition: 2, offset: 10, ageMs: 590_000, isExact: true })
+  t.match(answers.age, /9 min 50 s old/)
+})
+
+t.test('each cause has its own remedy', async (t) => {
+  const blocked = rowsOf('even', [80, 0, 0, 0]).map((row) => ({
+    ...row,
+    lastStableOffset: row.position,
+  }))
+  const cases: readonly [LagRow[], string, RegExp, RegExp][] = [
+    [
+      rowsOf('keyed', [400, 40, 0, 1]),
+      'hot-key',
+      /the key `acme` has 75 % of 400/,
+      /more partitions cannot help/,
+    ],
+    [
+      rowsOf('varied', [300, 0, 0, 0]),
+      'hot-partition',
+      /no key has more than 33 %/,
+      /spread the keys/,
+    ],
+    [
+      rowsOf('keyless', [300, 0, 0, 0]),
+      'hot-partition',
+      /100 % of 300 .* have no key/,
+      /use all partitions/,
+    ],
+    [rowsOf('even', [2, 1, 80, 70]), 'member', /belong to `worker-b`/, /slower than the others/],
+    [rowsOf('even', [2, 1, 80, 0]), 'partition', /^`even-2` has 96 %/, /take longer/],
+    [rowsOf('even', [80, 70, 60, 40]), 'spread', /No single partition or key/, /up to 4 consumers/],
+    [rowsOf('even', [80, 70, 60, 40], 'abcd'), 'spread', /with 4 consumers/, /add partitions/],
+    [rowsOf('even', [0, 0, 60, 40], 'ab--'), 'unassigned', /no owner/, /Subscribe/],
+    [blocked, 'open-transaction', /open transaction/, /Commit or abort/],
+  ]
+  for (const [rows, kind, cause, remedy] of cases)
+    assertMatch(t, await analyze(rows), { cause: { kind }, answers: { cause, remedy } })
+  const recent = await analyze(rowsOf('even', [0, 0, 3, 0]), undefined, START_MS + 101_000)
+  assertMatch(t, recent, { cause: { kind: 'recent' }, answers: { remedy: null } })
+})
+
+/** Simulates 12 s in which two members commit every `everyMs`. Each entry is a member's lag and rates. */
+function simulate(
+  members: readonly [lag: number, produced: number, consumed: number][],
+  everyMs = 5000,
+) {
+  const samples = new OffsetSamples(100)
+  let rows: LagRow[] = []
+  for (let atMs = 0; atMs <= 12_000; atMs += 250) {
+    const committedMs = Math.floor((atMs + 4000) / everyMs) * everyMs
+    rows = members.map(([lag, produced, consumed], partition) => {
+      const position = (consumed * committedMs) / 1000
+      const end = lag + (produced * (atMs + 4000)) / 1000
+      return {
+        topic: 'even',
+        partition,
+        owner: `${partition}`,
+        position,
+        lag: end - position,
+        logStartOffset: 0,
+        highWatermark: end,
+        lastStableOffset: end,
+      }
+    })
+    samples.add(rows, atMs)
+  }
+  return { rows, samples, trend: trendOf(rows, samples) }
+}
+
+t.test('the trend follows the slowest member, and allows for commit intervals', async (t) => {
+  assertMatch(
+    t,
+    simulate([
+      [2000, 20, 100],
+      [0, 20, 20],
+    ]).trend,
+    { kind: 'shrinking', producedPerSecond: 40, consumedPerSecond: 120, remainingMs: 10_250 },
+  )
+  t.equal(
+    simulate([
+      [9000, 20, 500],
+      [2000, 60, 40],
+    ]).trend.kind,
+    'growing',
+    'although the total shrinks',
+  )
+  t.equal(simulate([[2000, 100, 105]]).trend.kind, 'steady')
+  t.equal(simulate([[2000, 20, 100]], 10_000).trend.kind, 'unknown', 'one commit gives no rate')
+  const { rows, samples, trend } = simulate([
+    [80, 0, 0],
+    [0, 1, 1],
+  ])
+  t.equal(trend.kind, 'no-commits')
+  t.match((await analyze(rows, samples)).answers.cause, /stayed at offset 0 of `even-0` for 12 s/)
+  samples.add(
+    rows.map((row) => ({ ...row, position: 0 })),
+    13_000,
+  )
+  t.equal(samples.watchedMs, 0, 'a rewind discards the samples')
+})
+
+t.test('the command and the console give the same answers', async (t) => {
+  const { run } = commandLine(t)
+  const { lagAnalysis } = await run([
+    'groups',
+    'describe',
+    'idle',
+    '--lag',
+    '-b',
+    broker.bootstrapServers,
+  ])
+  assertMatch(t, lagAnalysis, {
+    oldest: { offset: 60 },
+    trend: { watchedMs: 0 },
+    cause: { kind: 'no-members' },
+  })
+  const page = await (await fetch(`${broker.controlUrl}/console/api/groups/idle/lag`)).json()
+  assertMatch(t, page, { answers: { ...lagAnalysis.answers, age: /offset 60 of `even-0`/ } })
+  await t.rejects(
+    run(['groups', 'describe', 'idle', '--watch', 'soon']),
+    /--watch soon: expected a duration/,
+  )
+})
+
+t.test('a watch ends when the group has caught up', async (t) => {
+  await kafka.commitOffsets('done', { even: 90 })
+  const [group, report] = [await kafka.group('done'), await kafka.offsets('done')]
+  await kafka.commitOffsets('done', { even: 100 })
+  t.equal(
+    await watchLag(kafka.brokers, { group, report, wallMs: Date.now, watchMs: 5000 }),
+    'caught-up',
+  )
+})
