@@ -1,7 +1,7 @@
 import type { Logger } from '../env/logger.js'
 import { CLOSE_CONNECTION, type RequestContext } from '../network/handler.js'
 import { ErrorCode, KafkaError } from '../protocol/errors.js'
-import { type Authorizer, allowEverything } from '../security/authorizer.js'
+import type { Authorizer } from '../security/authorizer.js'
 
 /** The `UNKNOWN` code of every ACL enum. Clients must not send it. */
 const UNKNOWN = 0
@@ -36,6 +36,6 @@ export function handleAclRequest<R>(
     logger.warn({ connectionId, reason }, 'Closing connection after an invalid request')
     return CLOSE_CONNECTION
   }
-  if (authorizer === allowEverything) throw new KafkaError(ErrorCode.SECURITY_DISABLED, disabled)
+  if (!authorizer.isEnabled) throw new KafkaError(ErrorCode.SECURITY_DISABLED, disabled)
   return handle()
 }

@@ -62,7 +62,7 @@ export function authorizedOperations(
   name: string,
 ): number {
   const allowed = SUPPORTED_OPERATIONS[type].filter((operation) =>
-    authorizer.isAllowed(subject, operation, type, name, false),
+    authorizer.isAllowed(subject, operation, type, name, 'optional'),
   )
   return allowed.reduce((bits, operation) => bits | (1 << operation), 0)
 }

@@ -40,14 +40,33 @@ export interface Subject {
   readonly principal: string
   /** IP address. */
   readonly clientAddress: string
-  /** The request's API key, for logging. */
+  /** Undefined for a request to the schema registry. */
   readonly apiKey?: number
+  readonly clientId?: string | null
 }
 
+/** An operation on one resource. */
+export interface Permission {
+  readonly operation: AclOperation
+  readonly type: ResourceType
+  readonly resourceName: string
+}
+
+/**
+ * The reason for a check.
+ *
+ * - `required`: the request fails without the permission. A denial is logged.
+ * - `covered`: the request needs it, but a broader permission has already allowed the request.
+ * - `optional`: it filters a listing, adds a detail, or is a broader alternative.
+ * - `optional-logged`: the same, where Apache Kafka logs a denial.
+ */
+export type Purpose = 'required' | 'covered' | 'optional' | 'optional-logged'
+
 export interface Authorizer {
+  /** False if no authorizer is configured, so that everything is allowed. */
+  readonly isEnabled: boolean
   /**
-   * @param logIfDenied false if the client did not request this resource, as when filtering a list or
-   *   computing authorized operations
+   * @param purpose `required` by default
    * @throws KafkaError if the ACLs are not loaded yet
    */
   isAllowed(
@@ -55,7 +74,7 @@ export interface Authorizer {
     operation: AclOperation,
     type: ResourceType,
     resourceName: string,
-    logIfDenied?: boolean,
+    purpose?: Purpose,
   ): boolean
   /** Returns whether the operation is allowed on at least one resource of the type, existing or not. */
   authorizeByResourceType(subject: Subject, operation: AclOperation, type: ResourceType): boolean
@@ -63,6 +82,27 @@ export interface Authorizer {
 
 /** The authorizer used when `authorizer.class.name` is empty. */
 export const allowEverything: Authorizer = {
+  isEnabled: false,
   isAllowed: () => true,
   authorizeByResourceType: () => true,
+}
+
+/** Checks an operation on a topic, which an operation on the cluster allows for all topics. */
+export function isAllowedOnTopicOrCluster(
+  authorizer: Authorizer,
+  subject: Subject,
+  operation: AclOperation,
+  topic: string,
+  clusterOperation: AclOperation = operation,
+): boolean {
+  const { CLUSTER, TOPIC } = ResourceType
+  const isCovered = authorizer.isAllowed(
+    subject,
+    clusterOperation,
+    CLUSTER,
+    CLUSTER_NAME,
+    'optional',
+  )
+  const purpose = isCovered ? 'covered' : 'required'
+  return authorizer.isAllowed(subject, operation, TOPIC, topic, purpose) || isCovered
 }

@@ -7,7 +7,12 @@ import {
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponse,
 } from '../../protocol/schema/consumer-group-heartbeat.js'
-import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.js'
+import {
+  AclOperation,
+  type Authorizer,
+  type Purpose,
+  ResourceType,
+} from '../../security/authorizer.js'
 import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.js'
 import { requireConsumerProtocol } from '../groups/consumer-protocol.js'
 import { requireGroup } from '../groups/group-access.js'
@@ -26,12 +31,12 @@ export const consumerGroupHeartbeat = (services: ConsumerGroupHeartbeatServices)
       const { groups, authorizer } = services
       requireConsumerProtocol(services)
       requireGroup(authorizer, context, AclOperation.READ, request.groupId)
-      const mayDescribe = (topic: string) =>
-        authorizer.isAllowed(context, AclOperation.DESCRIBE, ResourceType.TOPIC, topic)
-      if (request.subscribedTopicNames?.every(mayDescribe) === false) {
+      const mayDescribe = (purpose: Purpose) => (topic: string) =>
+        authorizer.isAllowed(context, AclOperation.DESCRIBE, ResourceType.TOPIC, topic, purpose)
+      if (request.subscribedTopicNames?.every(mayDescribe('required')) === false) {
         throw new KafkaError(ErrorCode.TOPIC_AUTHORIZATION_FAILED)
       }
-      return groups.consumerGroupHeartbeat(context, request, mayDescribe)
+      return groups.consumerGroupHeartbeat(context, request, mayDescribe('optional-logged'))
     },
     refuse: (_, error) => ({ ...consumerHeartbeatError(error), errorMessage: null }),
   })

@@ -6,13 +6,13 @@ import { CreateTopicsRequest, CreateTopicsResponse } from '../../protocol/schema
 import {
   AclOperation,
   type Authorizer,
-  CLUSTER_NAME,
+  isAllowedOnTopicOrCluster,
   ResourceType,
 } from '../../security/authorizer.js'
 import { type ForwardingServices, forward } from '../cluster/forwarding.js'
 
 const { CREATE, DESCRIBE_CONFIGS } = AclOperation
-const { CLUSTER, TOPIC } = ResourceType
+const { TOPIC } = ResourceType
 
 export interface CreateTopicsServices extends ForwardingServices {
   readonly authorizer: Authorizer
@@ -59,14 +59,13 @@ function validateTopics(
 ): Map<string, ApiError> {
   const errors = new Map<string, ApiError>()
   const repeated = duplicates(topics, ({ name }) => name)
-  const mayCreateAll = authorizer.isAllowed(context, CREATE, CLUSTER, CLUSTER_NAME, false)
   for (const { name } of topics) {
     if (repeated.has(name)) {
       errors.set(name, apiError(ErrorCode.INVALID_REQUEST, 'Duplicate topic name.'))
     } else if (name === METADATA_TOPIC) {
       const message = `Creation of internal topic ${name} is prohibited.`
       errors.set(name, apiError(ErrorCode.INVALID_REQUEST, message))
-    } else if (!mayCreateAll && !authorizer.isAllowed(context, CREATE, TOPIC, name)) {
+    } else if (!isAllowedOnTopicOrCluster(authorizer, context, CREATE, name)) {
       errors.set(name, apiError(ErrorCode.TOPIC_AUTHORIZATION_FAILED, 'Authorization failed.'))
     }
   }
@@ -81,7 +80,7 @@ function hideUnauthorizedConfigs(
 ): TopicResponse {
   const { name, errorCode } = topic
   if (errorCode !== ErrorCode.NONE) return topic
-  if (authorizer.isAllowed(context, DESCRIBE_CONFIGS, TOPIC, name, false)) return topic
+  if (authorizer.isAllowed(context, DESCRIBE_CONFIGS, TOPIC, name, 'optional')) return topic
   return {
     ...topic,
     topicConfigErrorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED,

@@ -7,8 +7,7 @@ import { DeleteTopicsRequest, DeleteTopicsResponse } from '../../protocol/schema
 import {
   AclOperation,
   type Authorizer,
-  CLUSTER_NAME,
-  ResourceType,
+  isAllowedOnTopicOrCluster,
 } from '../../security/authorizer.js'
 import type { DeletedTopics } from '../cluster/deleted-topics.js'
 import { type ForwardingServices, forward } from '../cluster/forwarding.js'
@@ -20,7 +19,6 @@ const VERSION_WITH_DELETION_DISABLED = 3
 const VERSION_WITH_TOPIC_IDS = 6
 
 const { DELETE, DESCRIBE } = AclOperation
-const { CLUSTER, TOPIC } = ResourceType
 
 const { INVALID_REQUEST } = ErrorCode
 const NEITHER = apiError(INVALID_REQUEST, 'Neither topic name nor id were specified.')
@@ -159,10 +157,7 @@ class Deletion {
 
   #isAllowed(operation: AclOperation, topic: string): boolean {
     const { authorizer } = this.services
-    return (
-      authorizer.isAllowed(this.context, DELETE, CLUSTER, CLUSTER_NAME, false) ||
-      authorizer.isAllowed(this.context, operation, TOPIC, topic)
-    )
+    return isAllowedOnTopicOrCluster(authorizer, this.context, operation, topic, DELETE)
   }
 
   #reject(name: string | null, topicId: string, error: ApiError): void {

@@ -55,8 +55,20 @@ function isVisible(
   const { DESCRIBE, DESCRIBE_TOKENS } = AclOperation
   return (
     involves(token, context.principal) ||
-    authorizer.isAllowed(context, DESCRIBE, ResourceType.DELEGATION_TOKEN, token.tokenId) ||
-    authorizer.isAllowed(context, DESCRIBE_TOKENS, ResourceType.USER, token.owner)
+    authorizer.isAllowed(
+      context,
+      DESCRIBE,
+      ResourceType.DELEGATION_TOKEN,
+      token.tokenId,
+      'optional-logged',
+    ) ||
+    authorizer.isAllowed(
+      context,
+      DESCRIBE_TOKENS,
+      ResourceType.USER,
+      token.owner,
+      'optional-logged',
+    )
   )
 }
 

@@ -9,7 +9,7 @@ import {
   DescribeShareGroupOffsetsRequest,
   DescribeShareGroupOffsetsResponse,
 } from '../../protocol/schema/describe-share-group-offsets.js'
-import { AclOperation, ResourceType } from '../../security/authorizer.js'
+import { AclOperation, type Purpose, ResourceType } from '../../security/authorizer.js'
 import { requireShareProtocol } from '../share/share-protocol.js'
 import type { ShareGroupServices } from './share-group-heartbeat.js'
 
@@ -22,14 +22,16 @@ export const describeShareGroupOffsets = (services: ShareGroupServices): Handler
       const { groups, metadata, authorizer } = services
       const { GROUP, TOPIC } = ResourceType
       requireShareProtocol(metadata)
-      const may = (type: ResourceType, name: string) =>
-        authorizer.isAllowed(context, AclOperation.DESCRIBE, type, name)
+      const may = (type: ResourceType, name: string, purpose?: Purpose) =>
+        authorizer.isAllowed(context, AclOperation.DESCRIBE, type, name, purpose)
       const describe = async (group: OffsetsToDescribe): Promise<DescribedOffsets> => {
         const { groupId, topics } = group
         if (!may(GROUP, groupId)) return refused(groupId, ErrorCode.GROUP_AUTHORIZATION_FAILED)
         if (topics === null) {
           const described = await groups.share.describeOffsets(group)
-          const visible = described.topics.filter(({ topicName }) => may(TOPIC, topicName))
+          const visible = described.topics.filter(({ topicName }) =>
+            may(TOPIC, topicName, 'optional-logged'),
+          )
           return { ...described, topics: visible }
         }
         const allowed = topics.filter(({ topicName }) => may(TOPIC, topicName))

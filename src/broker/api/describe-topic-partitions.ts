@@ -130,7 +130,14 @@ class Page {
 
   #isAllowed(topic: string): boolean {
     const { authorizer } = this.services
-    return authorizer.isAllowed(this.context, AclOperation.DESCRIBE, ResourceType.TOPIC, topic)
+    const purpose = this.#all ? 'optional-logged' : 'required'
+    return authorizer.isAllowed(
+      this.context,
+      AclOperation.DESCRIBE,
+      ResourceType.TOPIC,
+      topic,
+      purpose,
+    )
   }
 
   #operationsOn(topic: string): number {

@@ -6,7 +6,12 @@ import {
   DescribeTransactionsRequest,
   DescribeTransactionsResponse,
 } from '../../protocol/schema/describe-transactions.js'
-import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.js'
+import {
+  AclOperation,
+  type Authorizer,
+  type Purpose,
+  ResourceType,
+} from '../../security/authorizer.js'
 
 export interface DescribeTransactionsServices {
   readonly authorizer: Authorizer
@@ -18,8 +23,8 @@ export const describeTransactions = (services: DescribeTransactionsServices): Ha
   handler(DescribeTransactionsRequest, DescribeTransactionsResponse, {
     handle: async (context, { transactionalIds }) => {
       const { authorizer, transactions } = services
-      const may = (type: ResourceType, name: string) =>
-        authorizer.isAllowed(context, AclOperation.DESCRIBE, type, name)
+      const may = (type: ResourceType, name: string, purpose?: Purpose) =>
+        authorizer.isAllowed(context, AclOperation.DESCRIBE, type, name, purpose)
       const isAllowed = (id: string) => may(ResourceType.TRANSACTIONAL_ID, id)
       const described = await transactions.describeTransactions(transactionalIds.filter(isAllowed))
       const refusal = ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED
@@ -29,7 +34,9 @@ export const describeTransactions = (services: DescribeTransactionsServices): Ha
       return {
         transactionStates: transactionStates.map((each) => ({
           ...each,
-          topics: each.topics.filter(({ topic }) => may(ResourceType.TOPIC, topic)),
+          topics: each.topics.filter(({ topic }) =>
+            may(ResourceType.TOPIC, topic, 'optional-logged'),
+          ),
         })),
       }
     },

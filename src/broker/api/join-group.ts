@@ -22,7 +22,13 @@ export const joinGroup = ({
     handle: async (context, request) => {
       requireGroup(authorizer, context, AclOperation.READ, request.groupId)
       const mayDescribe = (topic: string) =>
-        authorizer.isAllowed(context, AclOperation.DESCRIBE, ResourceType.TOPIC, topic)
+        authorizer.isAllowed(
+          context,
+          AclOperation.DESCRIBE,
+          ResourceType.TOPIC,
+          topic,
+          'optional-logged',
+        )
       const response = await groups.joinGroup(context, request, mayDescribe)
       const isEmpty = request.protocolType === '' || request.protocols.length === 0
       if (isEmpty && response.errorCode === ErrorCode.INCONSISTENT_GROUP_PROTOCOL)

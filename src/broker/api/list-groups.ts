@@ -20,7 +20,7 @@ export const listGroups = ({
     handle: async (context, request) => {
       const response = await groups.listGroups(context, request)
       const may = (type: ResourceType, name: string) =>
-        authorizer.isAllowed(context, AclOperation.DESCRIBE, type, name, false)
+        authorizer.isAllowed(context, AclOperation.DESCRIBE, type, name, 'optional')
       if (may(ResourceType.CLUSTER, CLUSTER_NAME)) return response
       const visible = response.groups.filter(({ groupId }) => may(ResourceType.GROUP, groupId))
       return { ...response, groups: visible }

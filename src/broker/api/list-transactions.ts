@@ -18,7 +18,13 @@ export const listTransactions = ({ authorizer, transactions }: ListTransactionsS
       const response = await transactions.listTransactions(request)
       const { TRANSACTIONAL_ID } = ResourceType
       const visible = response.transactionStates.filter(({ transactionalId }) =>
-        authorizer.isAllowed(context, AclOperation.DESCRIBE, TRANSACTIONAL_ID, transactionalId),
+        authorizer.isAllowed(
+          context,
+          AclOperation.DESCRIBE,
+          TRANSACTIONAL_ID,
+          transactionalId,
+          'optional-logged',
+        ),
       )
       return { ...response, transactionStates: visible }
     },

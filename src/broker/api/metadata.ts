@@ -8,6 +8,7 @@ import {
   AclOperation,
   type Authorizer,
   CLUSTER_NAME,
+  isAllowedOnTopicOrCluster,
   ResourceType,
 } from '../../security/authorizer.js'
 import { AUTHORIZED_OPERATIONS_OMITTED, authorizedOperations } from '../authorized-operations.js'
@@ -90,7 +91,7 @@ class MetadataQuery {
     const described: string[] = []
     const created: string[] = []
     for (const name of found) {
-      if (!this.#isAllowed(AclOperation.DESCRIBE, name)) {
+      if (!this.#mayDescribe(name)) {
         if (!this.#all) refused.push(this.#unauthorized(name))
       } else if (!this.#shouldAutoCreate(name)) {
         described.push(name)
@@ -162,16 +163,19 @@ class MetadataQuery {
 
   #mayCreate(name: string): boolean {
     const { authorizer } = this.services
-    const { CREATE } = AclOperation
-    return (
-      authorizer.isAllowed(this.context, CREATE, ResourceType.CLUSTER, CLUSTER_NAME, false) ||
-      this.#isAllowed(CREATE, name)
-    )
+    return isAllowedOnTopicOrCluster(authorizer, this.context, AclOperation.CREATE, name)
   }
 
-  #isAllowed(operation: AclOperation, topic: string): boolean {
+  #mayDescribe(topic: string): boolean {
     const { authorizer } = this.services
-    return authorizer.isAllowed(this.context, operation, ResourceType.TOPIC, topic, !this.#all)
+    const purpose = this.#all ? 'optional' : 'required'
+    return authorizer.isAllowed(
+      this.context,
+      AclOperation.DESCRIBE,
+      ResourceType.TOPIC,
+      topic,
+      purpose,
+    )
   }
 
   /** @param collisions names that cannot be auto-created, so clients should not retry them */
@@ -204,7 +208,16 @@ class MetadataQuery {
     const { authorizer } = this.services
     const { CLUSTER } = ResourceType
     if (!this.request.includeClusterAuthorizedOperations) return AUTHORIZED_OPERATIONS_OMITTED
-    if (!authorizer.isAllowed(this.context, AclOperation.DESCRIBE, CLUSTER, CLUSTER_NAME)) return 0
+    if (
+      !authorizer.isAllowed(
+        this.context,
+        AclOperation.DESCRIBE,
+        CLUSTER,
+        CLUSTER_NAME,
+        'optional-logged',
+      )
+    )
+      return 0
     return authorizedOperations(authorizer, this.context, CLUSTER, CLUSTER_NAME)
   }
 

@@ -108,7 +108,13 @@ class OffsetQuery {
 
   #mayDescribe(topic: string): boolean {
     const { DESCRIBE } = AclOperation
-    return this.services.authorizer.isAllowed(this.context, DESCRIBE, ResourceType.TOPIC, topic)
+    return this.services.authorizer.isAllowed(
+      this.context,
+      DESCRIBE,
+      ResourceType.TOPIC,
+      topic,
+      'optional-logged',
+    )
   }
 }
 

@@ -10,8 +10,7 @@ import {
 import {
   AclOperation,
   type Authorizer,
-  CLUSTER_NAME,
-  ResourceType,
+  isAllowedOnTopicOrCluster,
 } from '../../security/authorizer.js'
 import { PARTITIONS_PER_SLICE } from '../partition.js'
 import type { ReplicaManager } from '../replica-manager.js'
@@ -76,10 +75,7 @@ function fail(partitions: readonly PartitionRequest[], errorCode: ErrorCode): Pa
 
 function mayDescribe(authorizer: Authorizer, context: RequestContext, topic: string): boolean {
   const { CLUSTER_ACTION, DESCRIBE } = AclOperation
-  return (
-    authorizer.isAllowed(context, CLUSTER_ACTION, ResourceType.CLUSTER, CLUSTER_NAME, false) ||
-    authorizer.isAllowed(context, DESCRIBE, ResourceType.TOPIC, topic)
-  )
+  return isAllowedOnTopicOrCluster(authorizer, context, DESCRIBE, topic, CLUSTER_ACTION)
 }
 
 function endOffsetOf(

@@ -16,7 +16,7 @@ import {
 import {
   AclOperation,
   type Authorizer,
-  CLUSTER_NAME,
+  isAllowedOnTopicOrCluster,
   ResourceType,
 } from '../../security/authorizer.js'
 import type { AutoTopicCreationServices } from '../cluster/auto-topic-creation.js'
@@ -26,7 +26,7 @@ import { requireStreamsProtocol, topicsOf } from '../groups/streams-protocol.js'
 import { isInternalTopic } from '../internal-topic.js'
 
 const { CREATE, DESCRIBE, READ } = AclOperation
-const { CLUSTER, TOPIC } = ResourceType
+const { TOPIC } = ResourceType
 
 /** Maximum number of failures listed in a status. The rest are only counted. */
 const MAX_LISTED_FAILURES = 3
@@ -85,10 +85,9 @@ function withInternalTopics(
 ): StreamsHeartbeatResponse {
   if (missingTopics.length === 0) return response
   const names = missingTopics.map(({ name }) => name)
-  const mayCreateAll = authorizer.isAllowed(context, CREATE, CLUSTER, CLUSTER_NAME, false)
-  const refused = mayCreateAll
-    ? []
-    : names.filter((name) => !authorizer.isAllowed(context, CREATE, TOPIC, name))
+  const refused = names.filter(
+    (name) => !isAllowedOnTopicOrCluster(authorizer, context, CREATE, name),
+  )
   if (refused.length > 0) {
     return withDetail(response, `Unauthorized to CREATE on topics ${refused.join(', ')}.`)
   }

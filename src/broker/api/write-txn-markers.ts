@@ -9,6 +9,7 @@ import {
   AclOperation,
   type Authorizer,
   CLUSTER_NAME,
+  type Purpose,
   ResourceType,
 } from '../../security/authorizer.js'
 import type { TransactionMarkers } from '../transactions/transaction-markers.js'
@@ -71,9 +72,9 @@ function withoutEmpty(markers: ResponseData['markers']): ResponseData['markers']
 
 function requireAllowed(authorizer: Authorizer, context: RequestContext): void {
   const { ALTER, CLUSTER_ACTION } = AclOperation
-  for (const operation of [ALTER, CLUSTER_ACTION]) {
-    const isLast = operation === CLUSTER_ACTION
-    if (authorizer.isAllowed(context, operation, ResourceType.CLUSTER, CLUSTER_NAME, isLast)) return
-  }
+  const may = (operation: AclOperation, purpose: Purpose): boolean =>
+    authorizer.isAllowed(context, operation, ResourceType.CLUSTER, CLUSTER_NAME, purpose)
+  // ALTER is the permission for an admin client, and CLUSTER_ACTION the one for a broker.
+  if (may(ALTER, 'optional') ? may(ALTER, 'required') : may(CLUSTER_ACTION, 'required')) return
   throw new KafkaError(ErrorCode.CLUSTER_AUTHORIZATION_FAILED)
 }

@@ -94,6 +94,9 @@ function operations(
 ): number {
   const { CLUSTER } = ResourceType
   if (!includeClusterAuthorizedOperations) return AUTHORIZED_OPERATIONS_OMITTED
-  if (!authorizer.isAllowed(context, AclOperation.DESCRIBE, CLUSTER, CLUSTER_NAME)) return 0
+  if (
+    !authorizer.isAllowed(context, AclOperation.DESCRIBE, CLUSTER, CLUSTER_NAME, 'optional-logged')
+  )
+    return 0
   return authorizedOperations(authorizer, context, CLUSTER, CLUSTER_NAME)
 }

@@ -9,12 +9,13 @@ import type { StartArguments } from '../start/options/arguments.js'
 import { containerRegistryPort } from '../start/options/container.js'
 import { resolveStartArguments } from '../start/options/resolve-arguments.js'
 import type { START_FLAGS } from '../start/options/start-command.js'
+import type { AclFormat } from '../terminal/needed-acls.js'
 import { printWarning } from '../terminal/terminal.js'
 
 const DEFAULT_PROFILE = 'fast'
 
 export type ExecFlags = ParsedArguments<
-  typeof START_FLAGS & { 'bootstrap-env': Value; profile: Value }
+  typeof START_FLAGS & Record<'bootstrap-env' | 'profile' | 'needed-acls' | 'acls-format', Value>
 >
 
 export interface ExecArguments {
@@ -22,6 +23,8 @@ export interface ExecArguments {
   readonly command: readonly string[]
   /** The names of further variables for the address. */
   readonly bootstrapVariables: readonly string[]
+  /** The destination of the needed ACLs. `-` is stdout. */
+  readonly neededAcls: { readonly file: string; readonly format: AclFormat | 'json' } | undefined
   readonly broker: StartArguments
 }
 
@@ -34,10 +37,21 @@ export async function resolveExecArguments(
   if (!parsed.isGiven('project') && !parsed.has('no-project')) {
     for (const sentence of describeIgnoredFiles()) printWarning(sentence)
   }
+  const file = parsed.value('needed-acls')
+  if (file === undefined && parsed.isGiven('acls-format'))
+    throw new UsageError('--acls-format requires --needed-acls FILE')
+  // The file would lose its other keys.
+  if (file !== undefined && /(^|[\\/])samsa\.config\.\w+$/.test(file))
+    throw new UsageError(
+      `--needed-acls would replace the project file ${file}: use another file, and copy its acls`,
+    )
+  const format = (parsed.value('acls-format') ?? 'project') as AclFormat | 'json'
+  const adapt = (project: Project): Project => adaptProject(project, file !== undefined)
   return {
+    neededAcls: file === undefined ? undefined : { file, format },
     command: parsed.args,
     bootstrapVariables: parsed.values('bootstrap-env').map(checkVariableName),
-    broker: await resolveStartArguments(startFlags(parsed, environment), environment, adaptProject),
+    broker: await resolveStartArguments(startFlags(parsed, environment), environment, adapt),
   }
 }
 
@@ -72,8 +86,9 @@ function startFlags(
 }
 
 /** Leaves the ports and the data directory to the flags. */
-function adaptProject(project: Project): Project {
-  const { port, ...options } = forTests(project).options
+function adaptProject(project: Project, allowsEverything: boolean): Project {
+  const { port, acls, ...others } = forTests(project).options
+  const options = acls === undefined || allowsEverything ? others : { ...others, acls }
   return {
     ...project,
     options: { ...options, profile: project.options.profile ?? DEFAULT_PROFILE },

@@ -10,6 +10,7 @@ import {
 } from '../parsing/parser.js'
 import { UsageError } from '../parsing/usage.js'
 import { START_FLAGS } from '../start/options/start-command.js'
+import { ACL_FORMATS } from '../terminal/needed-acls.js'
 
 /** The flags of `samsa start` that cannot apply, with the reason. */
 const HINTS: Readonly<Record<string, string>> = {
@@ -41,6 +42,15 @@ const FLAGS: Options = {
     value: 'NAME',
     multiple: true,
     help: "Also set this environment variable to the broker's address",
+  },
+  'needed-acls': {
+    value: 'FILE',
+    help: "Ignore the project file's ACLs, and write the fewest that the command needs to this file, or with - to stdout",
+  },
+  'acls-format': {
+    value: 'FORMAT',
+    choices: [...ACL_FORMATS, 'json'],
+    help: 'Format of --needed-acls: project, kafka-acls or json (default: project)',
   },
   ...Object.fromEntries([
     ...Object.entries(COMMON_FLAGS).map(([name, help]) => [

@@ -21,6 +21,7 @@ import { watchClients } from './client-watch.js'
 import { commandEnvironment } from './command-environment.js'
 import type { ExecFlags } from './exec-arguments.js'
 import { type ExecArguments, resolveExecArguments } from './exec-arguments.js'
+import { writeNeededAcls } from './needed-acls-file.js'
 import { describeOtherBroker, findOtherBrokers, fixedAddressAdvice } from './other-broker.js'
 
 /**
@@ -103,6 +104,8 @@ async function runTest(
       `no Kafka client connected to ${brokers.bootstrapServers}. The command got this address in KAFKA_BOOTSTRAP_SERVERS. If it reads another variable, pass --bootstrap-env NAME; ${fixedAddressAdvice(others)}. Its results may also be cached, as those of go test are without -count=1`,
     )
   }
+  if (args.neededAcls)
+    await writeNeededAcls(args.neededAcls, brokers.acls.needed(), status === 0 && !wasInterrupted)
   if (status === 0 && args.broker.failOnWarnings) await scope.end()
   return status
 }

@@ -1,6 +1,7 @@
 import { checkIamUser } from '../../security/sasl/iam/users.js'
 import { invalidKey } from '../../util/key-path.js'
 import { type AclBinding, type AclFilter, type AclRule, bindingsOf } from './acl-rule.js'
+import type { NeededAcls, NeededAclsQuery } from './needed-acls.js'
 
 export const CLIENT_CERTIFICATES = ['none', 'requested', 'required'] as const
 export type ClientCertificates = (typeof CLIENT_CERTIFICATES)[number]
@@ -108,6 +109,12 @@ export interface Users {
 export interface Acls {
   /** Returns all ACLs as Kafka ACL bindings. */
   list(): readonly AclBinding[]
+  /**
+   * Returns the fewest ACLs that allow what clients have done since the start, including before resets. It
+   * does not require the `acls` option.
+   * @throws TypeError if the query matches none of the clients
+   */
+  needed(query?: NeededAclsQuery): NeededAcls
   /**
    * Creates ACLs.
    * @throws TypeError, KafkaError

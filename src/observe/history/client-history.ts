@@ -22,8 +22,11 @@ import type { MetadataResponse } from '../../protocol/schema/metadata.js'
 import type { ProduceRequest, ProduceResponse } from '../../protocol/schema/produce.js'
 import type { ShareFetchResponse } from '../../protocol/schema/share-fetch.js'
 import { partitionName } from '../../protocol/topic-partition.js'
+import type { DecisionObserver } from '../../security/acl/observed-authorizer.js'
+import type { AclOperation, Permission, ResourceType, Subject } from '../../security/authorizer.js'
 import { isBrokerApi, isBrokerClientId } from '../../traffic/capture/inter-broker.js'
 import { PROBE_PREFIX } from '../inspect/coordinators.js'
+import { AccessHistory } from './access-history.js'
 import { bounded, evictOldest } from './bounds.js'
 import { ConnectionHistory } from './connection-history.js'
 import { DiscardedWrites } from './discarded-writes.js'
@@ -36,6 +39,7 @@ import {
   type TopicLookup,
 } from './fetch-tracker.js'
 import { MemberHistories } from './member-history.js'
+import { RegistryHistory } from './registry-history.js'
 import { type RejectedBatch, RejectedWrites } from './rejected-writes.js'
 
 /** Maximum number of closed connections of consumers, of producers, and of other clients. */
@@ -43,6 +47,8 @@ export const MAX_CLOSED = 200
 const MAX_EVICTED_IDS = 1000
 const MAX_NEW_PARTITIONS = 1000
 const MAX_DELETED_TOPICS = 1000
+/** Maximum number of denials that are recorded for one request. */
+const MAX_DENIALS = 100
 /** The errors of a Produce request whose records can be in the log. */
 const ERRORS_AFTER_APPEND: ReadonlySet<string> = new Set([
   'REQUEST_TIMED_OUT',
@@ -53,7 +59,13 @@ const ERRORS_AFTER_APPEND: ReadonlySet<string> = new Set([
  * A bounded summary of one broker's clients, which is always recorded, so that a diagnosis can start
  * after a failure. It holds names, offsets and times, but no payloads or secrets.
  */
-export class ClientHistory implements RequestObserver {
+export class ClientHistory implements RequestObserver, DecisionObserver {
+  /** A reset keeps it, so that it covers all tests of a run. An isolated broker uses that of its parent. */
+  access = new AccessHistory()
+  /** Whether the option `acls` replaces the ACLs at each start. */
+  hasDeclaredAcls = false
+  /** Only the first broker of a cluster records these. */
+  readonly registry = new RegistryHistory(() => this.clock.monotonicMs())
   readonly failures = new RecentFailures()
   readonly members = new MemberHistories()
   readonly discardedWrites = new DiscardedWrites(() => this.mayReadLogs())
@@ -71,6 +83,8 @@ export class ClientHistory implements RequestObserver {
   origin: { readonly event: 'start' | 'reset'; readonly atMs: number }
   readonly #sessions = new FetchSessions()
   readonly #byPeer = new WeakMap<Peer, ConnectionHistory>()
+  /** The denials of the requests in flight. */
+  readonly #denials = new WeakMap<Subject, Permission[]>()
   /** The connection limits bound their number. */
   readonly #open = new Set<ConnectionHistory>()
   /** These are separate, so that short-lived clients evict only those of their own kind. */
@@ -100,6 +114,7 @@ export class ClientHistory implements RequestObserver {
   clear(): void {
     this.origin = { event: 'reset', atMs: this.clock.monotonicMs() }
     this.failures.clear()
+    this.registry.clear()
     this.members.clear()
     this.discardedWrites.clear()
     this.rejectedWrites.clear()
@@ -122,6 +137,23 @@ export class ClientHistory implements RequestObserver {
       this.createdMs.set(partitionName({ topic, partition }), this.clock.monotonicMs())
       evictOldest(this.createdMs, MAX_NEW_PARTITIONS)
     }
+  }
+
+  decided(
+    subject: Subject,
+    operation: AclOperation,
+    type: ResourceType,
+    resourceName: string,
+    isAllowed: boolean,
+  ): void {
+    this.access.add(subject, operation, type, resourceName, isAllowed)
+    if (isAllowed) return
+    const denials = this.#denials.get(subject) ?? []
+    const isRepeated = denials.some(
+      (each) => each.resourceName === resourceName && each.type === type,
+    )
+    if (isRepeated || denials.length === MAX_DENIALS) return
+    this.#denials.set(subject, [...denials, { operation, type, resourceName }])
   }
 
   refused(peer: Peer, reason: string, refusal?: RefusalCode): void {
@@ -174,7 +206,14 @@ export class ClientHistory implements RequestObserver {
     if (this.#add(connection, context, request, response)) {
       connection.succeededMs[apiKey] = connection.lastMs
     } else if (connection.closedMs === undefined) {
-      for (const event of failuresIn(context, request as object, response)) {
+      const denials = this.#denials.get(context) ?? []
+      for (const event of failuresIn(
+        context,
+        request as object,
+        response,
+        denials,
+        this.findTopic,
+      )) {
         const isProbe = (event.groupId ?? event.transactionalId)?.startsWith(PROBE_PREFIX)
         if (!isProbe) this.failures.add(connection, event)
       }

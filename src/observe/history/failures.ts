@@ -12,9 +12,11 @@ import {
 } from '../../protocol/records/batch.js'
 import type { FetchRequest } from '../../protocol/schema/fetch.js'
 import type { ProduceRequest } from '../../protocol/schema/produce.js'
+import { type Permission, ResourceType } from '../../security/authorizer.js'
 import { isExpectedError } from '../../traffic/routine.js'
 import { bounded, evictOldest } from './bounds.js'
 import type { ConnectionHistory } from './connection-history.js'
+import type { TopicLookup } from './fetch-tracker.js'
 
 export const MAX_FAILURES = 100
 /** Maximum number of errors that are recorded from one response. */
@@ -32,6 +34,13 @@ const APIS_WITH_SAFE_MESSAGES: ReadonlySet<string> = new Set([
   'StreamsGroupHeartbeat',
 ])
 const TRANSACTION_KEY_TYPE = 1
+const DENIED_TYPES: Readonly<Partial<Record<ErrorName, ResourceType>>> = {
+  CLUSTER_AUTHORIZATION_FAILED: ResourceType.CLUSTER,
+  DELEGATION_TOKEN_AUTHORIZATION_FAILED: ResourceType.USER,
+  GROUP_AUTHORIZATION_FAILED: ResourceType.GROUP,
+  TOPIC_AUTHORIZATION_FAILED: ResourceType.TOPIC,
+  TRANSACTIONAL_ID_AUTHORIZATION_FAILED: ResourceType.TRANSACTIONAL_ID,
+}
 
 /** An error response, or a connection that the broker closed. */
 export interface FailureEvent {
@@ -48,6 +57,8 @@ export interface FailureEvent {
   readonly transactionalId?: string | undefined
   readonly detail?: string | undefined
   readonly rejection?: Rejection | undefined
+  /** The authorizer's decision that caused the error. */
+  readonly denial?: Permission | undefined
   /** The producer id and epoch of the request, as `ID:EPOCH`. */
   readonly producer?: string | undefined
   /** Whether SCRAM failed before the password was checked. */
@@ -97,6 +108,8 @@ export class RecentFailures {
       topic,
       groupId,
       transactionalId,
+      event.denial?.operation,
+      event.denial?.resourceName,
     ].join('\n')
     const earlier = this.#all.get(key)
     const isSeries =
@@ -155,6 +168,7 @@ interface Fields {
   readonly name?: string | null
   readonly topic?: string
   readonly topicName?: string
+  readonly resourceName?: string
   readonly topicId?: string
   readonly groupId?: string
   readonly transactionalId?: string | null
@@ -198,6 +212,8 @@ export function failuresIn(
   { apiKey, principal, peer, rejections }: RequestContext,
   request: object,
   response: object,
+  denials: readonly Permission[] = [],
+  findTopic: TopicLookup = () => undefined,
 ): readonly FailureEvent[] {
   const api = apiName(apiKey)!
   const events = new Map<string, FailureEvent>()
@@ -209,7 +225,8 @@ export function failuresIn(
     const groupId = optional(isTransactionKey ? undefined : (part.groupId ?? part.key))
     const transactionalId = part.transactionalId || part.v3AndBelowTransactionalId
     const batch = api === 'Produce' ? batchOf(request as ProduceRequest, part) : undefined
-    events.set(`${error} ${topic} ${groupId}`, {
+    const denial = denialOf(error, part, denials, findTopic)
+    events.set(`${error} ${topic} ${groupId} ${denial?.resourceName}`, {
       api,
       error,
       principal: bounded(principal),
@@ -222,11 +239,31 @@ export function failuresIn(
       producer: batch
         ? `${producerId(batch, 0)}:${producerEpoch(batch, 0)}`
         : `${part.producerId}:${part.producerEpoch}`,
+      denial: denial && { ...denial, resourceName: bounded(denial.resourceName) },
       rejection: rejections?.find((each) => isRejectionOf(each, part)),
     })
     if (events.size === MAX_ERRORS) break
   }
   return [...events.values()]
+}
+
+/** Selects the denial of the resource that a failed part names. An error of the whole request takes the first. */
+function denialOf(
+  error: ErrorName,
+  part: Fields,
+  denials: readonly Permission[],
+  findTopic: TopicLookup,
+): Permission | undefined {
+  const type = DENIED_TYPES[error]
+  const candidates = denials.filter((each) => each.type === type)
+  if (candidates.length === 0) return undefined
+  const names =
+    type === ResourceType.TOPIC
+      ? [part.name, part.topic, part.topicName, part.topicId && findTopic(part.topicId)?.name]
+      : [part.groupId, part.key, part.transactionalId]
+  names.push(part.resourceName)
+  const named = candidates.find(({ resourceName }) => names.includes(resourceName))
+  return named ?? (type === ResourceType.TOPIC && names.some(Boolean) ? undefined : candidates[0])
 }
 
 const isRejectionOf = ({ code, topic, partition }: Rejection, part: Fields): boolean =>

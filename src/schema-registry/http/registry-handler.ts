@@ -11,6 +11,7 @@ import { Scheduler } from '../../env/time/scheduler.js'
 import { HttpError } from '../../http/http-error.js'
 import { matches, parametersOf, splitPath } from '../../http/matching.js'
 import type { Call } from '../../http/route.js'
+import type { RegistryHistory, RegistryRequest } from '../../observe/history/registry-history.js'
 import { BrokerFailedError, NotRunningError } from '../../observe/local-broker.js'
 import { KafkaError } from '../../protocol/errors.js'
 import { RegistryError, registryError } from '../registry-error.js'
@@ -32,9 +33,13 @@ export type Around = (
   proceed: () => ReturnType<HttpHandler['respond']>,
 ) => ReturnType<HttpHandler['respond']>
 
+export type RegistryObserver = Pick<RegistryHistory, 'succeeded' | 'failed'>
+
 export interface RegistryHandlerOptions extends RegistryContext {
   /** Called for each request. */
   readonly around: () => Around | undefined
+  /** Called for each request. */
+  readonly observer?: () => RegistryObserver | undefined
   readonly access: RegistryAccess
   readonly logger: Logger
 }
@@ -127,6 +132,7 @@ export class RegistryHandler implements HttpHandler {
         onAbandoned: (listener) => request.onAbandoned(listener),
       }
       const reply = await route.handle(call)
+      this.#report(request)
       if (reply === undefined) return response(typeFor(request), 204, '')
       const text =
         route.responseSchema === SCHEMA_TEXT
@@ -151,8 +157,23 @@ export class RegistryHandler implements HttpHandler {
 
   #errorResponse(error: unknown, head: HttpHead): HttpResponse {
     const { status, errorCode, message } = this.#toRegistryError(error)
+    this.#report(head, { status, errorCode })
     const result = errorResponse(typeFor(head), status, errorCode, message)
     return status === 401 ? { ...result, headers: { ...result.headers, ...CHALLENGE } } : result
+  }
+
+  /** Omits unknown routes, with which clients probe for features. */
+  #report(head: HttpHead, error?: Pick<RegistryError, 'status' | 'errorCode'>): void {
+    const observer = this.options.observer?.()
+    if (observer === undefined) return
+    let match: RouteMatch
+    try {
+      match = this.#find(head)
+    } catch {
+      return
+    }
+    if (error === undefined) observer.succeeded(summaryOf(head, match))
+    else observer.failed(summaryOf(head, match), error)
   }
 
   #toRegistryError(error: unknown): RegistryError {
@@ -172,6 +193,17 @@ export class RegistryHandler implements HttpHandler {
       'Unexpected error while handling a schema registry request',
     )
     return registryError('STORE_ERROR', 'internal schema registry error')
+  }
+}
+
+function summaryOf({ headers, client }: HttpHead, match: RouteMatch): RegistryRequest {
+  const { route, params, context } = match
+  return {
+    client: headers['user-agent']?.split(/[ /]/, 1)[0] || `at ${client.address}`,
+    method: route.method,
+    route: route.path,
+    subject: params.subject && qualified(context, params.subject),
+    id: params.id ?? params.guid,
   }
 }
 

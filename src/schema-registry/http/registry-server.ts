@@ -6,7 +6,7 @@ import { systemRandom } from '../../env/random.js'
 import type { BrokerServer } from '../../node/broker-server.js'
 import type { ListenerSecurity } from '../../node/listener-security.js'
 import type { LazyRegistry } from '../lazy-registry.js'
-import type { Around } from './registry-handler.js'
+import type { Around, RegistryObserver } from './registry-handler.js'
 
 /** Records in `_schemas` are limited to 1 MiB, but schemas are stored without whitespace. */
 const MAX_BODY_BYTES = 2 * 1024 * 1024
@@ -41,6 +41,8 @@ export interface RegistryServerOptions extends RegistryReach {
 export class RegistryServer {
   /** Wraps each later request. Used for faults, the journal, and holding requests during a reset. */
   around: Around | undefined
+  /** Receives the outcome of each later request. */
+  observer: RegistryObserver | undefined
   #listener: HttpListener | undefined
   #isSecure = false
 
@@ -104,6 +106,7 @@ export class RegistryServer {
         registry: await this.options.registry.get(),
         clusterId: () => server().clusterId,
         around: () => this.around,
+        observer: () => this.observer,
         access: new RegistryAccess(server, systemRandom),
         logger,
       })

@@ -8,6 +8,7 @@ import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import {
   AclOperation,
   type Authorizer,
+  type Purpose,
   type ResourceType,
   type Subject,
   THIS_NODE,
@@ -31,6 +32,8 @@ export interface StandardAuthorizerOptions extends AuthorizerSettings {
 
 /** Authorizes requests with the ACLs in the metadata log (Kafka's `StandardAuthorizer`). */
 export class StandardAuthorizer implements Authorizer {
+  readonly isEnabled = true
+
   constructor(private readonly options: StandardAuthorizerOptions) {}
 
   isAllowed(
@@ -38,18 +41,19 @@ export class StandardAuthorizer implements Authorizer {
     operation: AclOperation,
     type: ResourceType,
     resourceName: string,
-    logIfDenied = true,
+    purpose: Purpose = 'required',
   ): boolean {
     if (this.#isSuperUser(subject.principal)) return true
     const decision = this.#decide(subject, operation, type, resourceName)
     if (decision === true) return true
     const acl = decision === false ? undefined : decision
-    if (logIfDenied) this.options.onDenial({ subject, operation, type, resourceName, acl })
+    const isLogged = purpose === 'required' || purpose === 'optional-logged'
+    if (isLogged) this.options.onDenial({ subject, operation, type, resourceName, acl })
     return false
   }
 
   authorizeByResourceType(subject: Subject, operation: AclOperation, type: ResourceType): boolean {
-    if (this.isAllowed(subject, operation, type, UNNAMED_RESOURCE, false)) return true
+    if (this.isAllowed(subject, operation, type, UNNAMED_RESOURCE, 'optional')) return true
     const acls = this.#acls(subject)
     const about = [...acls.of(subject.principal), ...acls.of(WILDCARD_PRINCIPAL)]
     const host = javaAddress(subject.clientAddress)
@@ -110,7 +114,7 @@ const WILDCARD_PRINCIPAL = 'User:*'
 const { READ, WRITE, DELETE, ALTER, DESCRIBE, DESCRIBE_CONFIGS, ALTER_CONFIGS } = AclOperation
 
 /** For each operation, the operations whose ALLOW implies it. A DENY implies nothing. */
-const IMPLIED_BY: Readonly<Partial<Record<AclOperation, readonly number[]>>> = {
+export const IMPLIED_BY: Readonly<Partial<Record<AclOperation, readonly number[]>>> = {
   [DESCRIBE]: [READ, WRITE, DELETE, ALTER],
   [DESCRIBE_CONFIGS]: [ALTER_CONFIGS],
 }

@@ -8,9 +8,16 @@ import { CLUSTER_CASES } from './cluster-cases.js'
 import { CONNECTION_CASES } from './connection-cases.js'
 import { CONSUMER_CASES } from './consumer-cases.js'
 import { begin, commitAs, PRODUCER_CASES } from './producer-cases.js'
+import { REGISTRY_CASES } from './registry-cases.js'
 import { type Cases, Stage } from './stage.js'
 
-const CASES: Cases = { ...CLUSTER_CASES, ...CONNECTION_CASES, ...PRODUCER_CASES, ...CONSUMER_CASES }
+const CASES: Cases = {
+  ...CLUSTER_CASES,
+  ...CONNECTION_CASES,
+  ...PRODUCER_CASES,
+  ...CONSUMER_CASES,
+  ...REGISTRY_CASES,
+}
 /** The connection fails before it sends a client id, so these problems only expire. */
 const ANONYMOUS = ['invalid-request', 'tls-handshake-failed', 'tls-not-enabled', 'tls-required']
 /** Only its own client id distinguishes the corrected client from another application. */

@@ -60,10 +60,13 @@ export class Stage {
     return broker
   }
 
-  use({ bootstrapServers, controlUrl }: RunningBrokers): void {
+  use({ bootstrapServers, controlUrl, controlToken }: RunningBrokers): void {
+    const headers: Record<string, string> = controlToken
+      ? { authorization: `Bearer ${controlToken}` }
+      : {}
     this.address = bootstrapServers
     this.diagnose = async () =>
-      (await fetch(`${controlUrl}/console/api/diagnosis`)).json() as Promise<Diagnosis>
+      (await fetch(`${controlUrl}/console/api/diagnosis`, { headers })).json() as Promise<Diagnosis>
   }
 
   /** Diagnoses with the command, instead of the console's route. */

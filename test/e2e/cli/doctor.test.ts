@@ -42,7 +42,7 @@ t.test(
       t.equal(code, 0, line)
       output = stdout
     }
-    t.match(output, /No problems found.*received 1 record/s)
+    t.match(output, /No problems found.*No client except the samsa command/s)
     t.notMatch(output, /fail/i)
     await commands.run('transactions', '-b', `localhost:${port}`)
     t.notMatch(JSON.stringify(await doctor(port!)), /UNKNOWN_TOPIC|__transaction_state/)

@@ -1,7 +1,14 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  writeFileSync,
+} from 'node:fs'
+import { join, resolve } from 'node:path'
 import t, { type Test } from 'tap'
 import { isAlive } from '../../../src/env/process/processes.js'
 import { skipUnlessLinux } from '../../support/platform.js'
@@ -276,3 +283,35 @@ t.test('the command has the terminal', skipUnlessLinux("needs util-linux's scrip
   const result = await run('script', ['-qec', command, '/dev/null'], { cwd: empty, input: 'tea\n' })
   t.match(result, { code: 0, stdout: /its console at http.*got tea/s })
 })
+
+t.test(
+  "--needed-acls ignores the project's ACLs, and writes those that the next run verifies",
+  async (t) => {
+    const cwd = temporaryDirectory(t)
+    const project = join(cwd, 'samsa.config.yaml')
+    writeFileSync(project, 'acls: []\n')
+    const service =
+      node(`const { Kafka } = require(${JSON.stringify(resolve('node_modules/kafkajs'))})
+    const admin = new Kafka({ brokers: [process.env.KAFKA_BOOTSTRAP_SERVERS], logLevel: 0 }).admin()
+    admin.fetchOffsets({ groupId: 'shop' }).finally(() => admin.disconnect())`)
+    t.equal((await exec(['--', ...service], { cwd })).code, 1)
+    t.equal((await exec(['--needed-acls', project, '--', ...service], { cwd })).code, 2)
+    t.equal((await exec(['--needed-acls', 'acls.yaml', '--', ...service], { cwd })).code, 0)
+    renameSync(join(cwd, 'acls.yaml'), project)
+    t.match(
+      readFileSync(project, 'utf8'),
+      /\nacls:\n {2}- \{ user: ANONYMOUS, allow: describe, group: shop \} # used by kafkajs\n$/,
+    )
+    t.equal((await exec(['--', ...service], { cwd })).code, 0)
+    const failed = await exec([
+      '--needed-acls',
+      '-',
+      '--acls-format',
+      'json',
+      '--',
+      ...node('process.exit(3)'),
+    ])
+    t.equal(failed.code, 3)
+    t.match(JSON.parse(failed.stdout).notes[1], /The command failed/)
+  },
+)

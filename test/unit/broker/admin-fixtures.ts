@@ -151,6 +151,7 @@ export function denyingAuthorizer(
   isForbidden: (operation: AclOperation, type: ResourceType, name: string) => boolean,
 ): Authorizer {
   return {
+    isEnabled: true,
     isAllowed: (_, operation, type, name) => !isForbidden(operation, type, name),
     authorizeByResourceType: (_, operation, type) => !isForbidden(operation, type, ''),
   }

@@ -1,5 +1,7 @@
+import type { NeededAcls } from '../../../harness/options/needed-acls.js'
 import { type CommandForm, withOptions } from '../../context/command.js'
 import type { OptionSet } from '../../parsing/options.js'
+import { ACL_FORMATS, type AclFormat, neededAclLines } from '../../terminal/needed-acls.js'
 import { aclOptions } from './acl-options.js'
 
 const operations = () => import('./acl-operations.js')
@@ -28,6 +30,37 @@ export const aclCommands: readonly CommandForm[] = [
     options: aclOptions,
     ...spellings,
     run: async (call) => (await operations()).listAcls(call),
+  }),
+  withOptions({
+    words: 'acls needed',
+    help: 'Print the fewest ACLs that allow what clients have done since a samsa broker started',
+    options: {
+      user: { value: 'USER', help: 'Select one user' },
+      client: {
+        value: 'PREFIX',
+        help: 'Select the clients without a login whose client id starts with this text',
+      },
+      as: { value: 'USER', help: 'Grant the ACLs of all selected clients to this user' },
+      format: {
+        value: 'FORMAT',
+        choices: ACL_FORMATS,
+        help: 'Output format: project, for the project file, or kafka-acls, for a shell script (default: project)',
+      },
+    },
+    aliases: { '--principal': '--user' },
+    examples: [
+      [
+        'samsa acls needed --as billing --format kafka-acls',
+        'Print the commands that grant them to the user billing',
+      ],
+    ],
+    findsLocalBroker: true,
+    run: async (call) => {
+      const query = { user: call.value('user'), client: call.value('client'), as: call.value('as') }
+      const json = await call.api.get<NeededAcls>('/acls/needed', query)
+      if (!json.isComplete) call.setExitCode?.(1)
+      return { json, lines: neededAclLines(json, (call.value('format') ?? 'project') as AclFormat) }
+    },
   }),
   withOptions({
     words: 'acls create',

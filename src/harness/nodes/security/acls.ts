@@ -3,6 +3,7 @@ import type { Brokers } from '../../../client/brokers.js'
 import type { RequestClient } from '../../../client/node-client.js'
 import type { Acl } from '../../../metadata/acl-index.js'
 import type { MetadataImage } from '../../../metadata/image.js'
+import type { ClientHistory } from '../../../observe/history/client-history.js'
 import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
 import { type AclEnum, aclCode, aclName } from '../../../security/acl/acl-codes.js'
 import {
@@ -12,7 +13,9 @@ import {
   bindingsOf,
   filtersOf,
 } from '../../options/acl-rule.js'
+import type { NeededAcls, NeededAclsQuery } from '../../options/needed-acls.js'
 import type { Acls } from '../../options/security-options.js'
+import { neededAcls } from './needed-acls.js'
 
 const AUTHORIZER_DISABLED =
   'Authorization is disabled: start the broker with the acls option, which may be []'
@@ -22,7 +25,15 @@ export class BrokerAcls implements Acls {
   constructor(
     private readonly brokers: () => Brokers,
     private readonly metadata: () => MetadataImage,
+    private readonly histories: () => readonly ClientHistory[],
   ) {}
+
+  needed(query: NeededAclsQuery = {}): NeededAcls {
+    return neededAcls(
+      this.histories().map(({ access }) => access),
+      query,
+    )
+  }
 
   list(): readonly AclBinding[] {
     return [...this.metadata().security.acls.values()].map(bindingOf)

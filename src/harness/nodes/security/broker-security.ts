@@ -170,6 +170,10 @@ export class BrokerSecurity {
     return names.length > 0 ? names : [DEFAULT_CERTIFICATE_USER]
   }
 
+  get hasDeclaredAcls(): boolean {
+    return this.options.acls !== undefined
+  }
+
   /** Tests whether the option `acls` gives a user less than full access to topics, groups or the cluster. */
   isRestricted(user: string | null): boolean {
     const { acls } = this.options

@@ -5,6 +5,7 @@ import { ApiKey, apiName } from '../../../protocol/api-keys.js'
 import { isMemoryFull } from '../../../protocol/memory-full.js'
 import { errorReferences } from '../../../protocol/reference/errors.js'
 import { describeReason } from '../../../protocol/rejection.js'
+import { aclName } from '../../../security/acl/acl-codes.js'
 import { counted, listed } from '../../../util/format.js'
 import type { ConnectionHistory } from '../../history/connection-history.js'
 import { type Failure, SERIES_GAP_MS } from '../../history/failures.js'
@@ -32,7 +33,7 @@ import {
   topicExists,
   topicOf,
 } from './failure-recovery.js'
-import { missingAcls } from './missing-acls.js'
+import { deniedResource, missingAcls } from './missing-acls.js'
 import { isDefaultClientId } from './recent-clients.js'
 import {
   adviceForReason,
@@ -45,7 +46,7 @@ import {
 /** A transient error is a problem once it has recurred for this time, in ms. */
 const PERSISTENT_MS = 5000
 /** Time in ms in which a client reacts to an error, for example by creating a topic. */
-const REACTION_MS = 2000
+export const REACTION_MS = 2000
 /** Fewer attempts can come from a client that only checks for a topic, or that exits. */
 const MIN_ATTEMPTS = 3
 const REPLACED = 'A later client from that address works, which can be the same application.'
@@ -255,7 +256,8 @@ function subscribedGroups(failure: Failure, evidence: Evidence): readonly string
 }
 
 function resourceOf(failure: Failure, evidence: Evidence): string | undefined {
-  const { groupId, transactionalId, topic, error = '' } = failure
+  const { groupId, transactionalId, topic, denial, error = '' } = failure
+  if (denial !== undefined) return deniedResource(denial)
   if (transactionalId && ruleOf(failure) === 'producer-fenced')
     return `transactional id ${transactionalId}`
   if (groupId !== undefined && !error.includes('TOPIC')) return `group ${groupId}`
@@ -272,6 +274,7 @@ function detailOf({
   hasRepeatedNonce,
   rejection,
   mistake,
+  denial,
 }: Failure): string | undefined {
   if (mistake !== undefined) return mistake.replace(/\.$/, '')
   if (hasRepeatedNonce) return 'the client repeats its nonce'
@@ -284,6 +287,7 @@ function detailOf({
       .join('; ')
       .replace(/\.$/, '')
   }
+  if (denial) return `${principal} is denied ${aclName('operation', denial.operation)}`
   if (error?.endsWith('AUTHORIZATION_FAILED')) return `the principal is ${principal}`
   return detail?.replace(/\.$/, '')
 }
@@ -338,8 +342,10 @@ function adviceFor(
 function factsFor(rule: RuleName, failure: Failure, evidence: Evidence): RemedyFacts {
   const { batch, connection } = failure
   const library = libraryOf(connection)
-  if (rule === 'not-authorized')
-    return { library, acls: missingAcls(failure, topicOf(failure, evidence)) }
+  if (rule === 'not-authorized') {
+    const hasDeclaredAcls = evidence.histories?.some((each) => each.hasDeclaredAcls)
+    return { library, acls: missingAcls(failure), hasDeclaredAcls }
+  }
   if (rule !== 'record-too-large' || batch === undefined) return { library }
   return { library, configValue: String(2 ** Math.ceil(Math.log2(batch.bytes))) }
 }

@@ -1,49 +1,41 @@
-// Derives the ACLs that would allow a denied request.
+// Describes the authorizer's denial of a failed request, and the ACLs that would allow it.
 
-import type { ApiName } from '../../../protocol/api-keys.js'
+import { aclName } from '../../../security/acl/acl-codes.js'
+import type { AclGrant } from '../../../security/acl/acl-text.js'
+import { leastAcls } from '../../../security/acl/least-acls.js'
+import { AclOperation, type Permission, ResourceType } from '../../../security/authorizer.js'
 import type { Failure } from '../../history/failures.js'
-import type { MissingAcl } from '../rules/remedies/remedy.js'
 
-/** The requests that need another operation than those of consumers and transactional producers. */
-const OPERATIONS: Readonly<Partial<Record<ApiName, string>>> = {
-  AddPartitionsToTxn: 'write',
-  ConsumerGroupDescribe: 'describe',
-  CreatePartitions: 'alter',
-  CreateTopics: 'create',
-  DeleteGroups: 'delete',
-  DeleteRecords: 'delete',
-  DeleteShareGroupOffsets: 'delete',
-  DeleteTopics: 'delete',
-  DescribeGroups: 'describe',
-  DescribeShareGroupOffsets: 'describe',
-  DescribeTopicPartitions: 'describe',
-  DescribeTransactions: 'describe',
-  Produce: 'write',
-  ShareGroupDescribe: 'describe',
-  StreamsGroupDescribe: 'describe',
+const { READ, WRITE, DESCRIBE } = AclOperation
+
+/** Names a resource, as in `transactional id shop`. */
+export const deniedResource = ({ type, resourceName }: Permission): string =>
+  type === ResourceType.CLUSTER
+    ? 'the cluster'
+    : `${aclName('resourceType', type).toLowerCase().replace('_', ' ')} ${resourceName}`
+
+/** Returns the alternative ACLs, or nothing if the authorizer has not caused the failure. */
+export function missingAcls(failure: Failure): readonly AclGrant[] {
+  const { denial, principal } = failure
+  if (denial === undefined || principal === undefined) return []
+  return intendedOperations(failure, denial).flatMap((operation) =>
+    leastAcls([{ ...denial, operation }]).map(({ type, name, isPrefix }) => ({
+      principal,
+      operations: [aclName('operation', operation)],
+      resourceType: aclName('resourceType', type),
+      resourceName: name,
+      patternType: isPrefix ? ('PREFIXED' as const) : ('LITERAL' as const),
+    })),
+  )
 }
 
-/** `samsa acls create` would read these names as a list or a wildcard, and allow other resources. */
-const NOT_LITERAL = /,|^\*$|^\s|\s$/
-
-/** @returns nothing if the failure does not name its resource */
-export function missingAcls(failure: Failure, topic: string | undefined): readonly MissingAcl[] {
-  const { api, error, principal, groupId, transactionalId } = failure
-  if (api === undefined || principal === undefined) return []
-  const acl = (operation: string, resource: MissingAcl['resource'], name?: string): MissingAcl[] =>
-    name === undefined || NOT_LITERAL.test(name) ? [] : [{ principal, operation, resource, name }]
-  const operation = OPERATIONS[api]
-  switch (error) {
-    case 'GROUP_AUTHORIZATION_FAILED':
-      return acl(api === 'OffsetDelete' ? 'delete' : (operation ?? 'read'), 'group', groupId)
-    case 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED':
-      return acl(operation ?? 'write', 'transactional-id', transactionalId)
-    case 'TOPIC_AUTHORIZATION_FAILED':
-      // Both consumers and producers fail at their first Metadata request.
-      if (api === 'Metadata')
-        return [...acl('read', 'topic', topic), ...acl('write', 'topic', topic)]
-      return acl(operation ?? 'read', 'topic', topic)
-    default:
-      return []
-  }
+/** Consumers and producers first fail at a lookup. The operation that they need next includes DESCRIBE. */
+function intendedOperations(
+  { api }: Failure,
+  { operation, type }: Permission,
+): readonly AclOperation[] {
+  if (operation !== DESCRIBE) return [operation]
+  if (api === 'Metadata') return [READ, WRITE]
+  if (api === 'FindCoordinator') return [type === ResourceType.GROUP ? READ : WRITE]
+  return [operation]
 }

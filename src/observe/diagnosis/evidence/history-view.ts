@@ -3,6 +3,7 @@ import { partitionName, type TopicPartition } from '../../../protocol/topic-part
 import { isBrokerClientId } from '../../../traffic/capture/inter-broker.js'
 import { groupBy } from '../../../util/group-by.js'
 import { mayBelongTo } from '../../attribution.js'
+import { COMMAND_CLIENT_ID } from '../../history/access-history.js'
 import type { ClientHistory } from '../../history/client-history.js'
 import type { ConnectionHistory } from '../../history/connection-history.js'
 import type { DiscardedWrite } from '../../history/discarded-writes.js'
@@ -11,8 +12,7 @@ import type { MemberHistory } from '../../history/member-history.js'
 import { NEVER, type ReadHistory } from '../../history/read-history.js'
 import type { RejectedWrite } from '../../history/rejected-writes.js'
 
-/** The client id of the samsa command, which reports its errors itself. */
-export const COMMAND_CLIENT_ID = 'samsa'
+export { COMMAND_CLIENT_ID }
 
 /** A connection that has fetched a partition. */
 export interface Reader {

@@ -18,11 +18,13 @@ import {
   repeatedJoins,
   unownedPartitions,
 } from '../checks/groups.js'
+import { growingLags } from '../checks/growing-lag.js'
 import { consumerLoops, retriedRecords } from '../checks/loops.js'
 import { discardedWrites, unrepeatedWrites } from '../checks/lost-writes.js'
 import { unlessProcessing } from '../checks/processing.js'
 import { timedOutTransactions, timestampsInSeconds } from '../checks/producers.js'
-import { growingLags, idleMembers, skippedRecords } from '../checks/progress.js'
+import { idleMembers, skippedRecords } from '../checks/progress.js'
+import { failedRegistryRequests, listRegistryFailures } from '../checks/registry.js'
 import { downBrokers, partitionsBelowMinIsr } from '../checks/replication.js'
 import { shortCommits } from '../checks/short-commits.js'
 import { type Evidence, MAX_GROUPS } from '../evidence/evidence.js'
@@ -62,6 +64,7 @@ const CHECKS: readonly Check[] = [
   idleMembers,
   controllerClients,
   failedRequests,
+  failedRegistryRequests,
   capturedRequests,
   manyConnections,
 ]
@@ -107,7 +110,9 @@ export async function diagnose(
     for await (const each of check(evidence)) findings.push(unlessProcessing(each, evidence))
     await work.spend(size)
   }
-  const recentFailures = listFailures(evidence)
+  const recentFailures = [...listFailures(evidence), ...listRegistryFailures(evidence)].sort(
+    (a, b) => a.ageMs - b.ageMs,
+  )
   const context = await activityContext(evidence)
   const activity = await describeClients(context)
   const all = listProblems([...findings, ...(await consumerNotes(context)), ...others], evidence)

@@ -6,6 +6,7 @@ import { CONNECTION_RULES } from './connections.js'
 import { MEMBERSHIP_RULES } from './membership.js'
 import { PRODUCER_RULES } from './producers.js'
 import { PROGRESS_RULES } from './progress.js'
+import { REGISTRY_RULES } from './registry.js'
 import type { Rule } from './rule.js'
 import { SHARE_GROUP_RULES } from './share-groups.js'
 import { TRANSACTION_RULES } from './transactions.js'
@@ -18,6 +19,7 @@ const DECLARED = {
   ...MEMBERSHIP_RULES,
   ...PROGRESS_RULES,
   ...SHARE_GROUP_RULES,
+  ...REGISTRY_RULES,
 }
 
 export type RuleName = keyof typeof DECLARED

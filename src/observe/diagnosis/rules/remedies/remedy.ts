@@ -1,16 +1,10 @@
 // Writes the remedy of a rule for one client, with its library's settings and complete commands.
 
 import type { TopicPartition } from '../../../../protocol/topic-partition.js'
+import type { AclGrant } from '../../../../security/acl/acl-text.js'
 import type { Library } from '../../evidence/libraries.js'
 import { type ClientSetting, settingName, settingText } from './client-settings.js'
 import { commandText } from './command.js'
-
-export interface MissingAcl {
-  readonly principal: string
-  readonly operation: string
-  readonly resource: 'topic' | 'group' | 'transactional-id'
-  readonly name: string
-}
 
 /** The values that remedies use. A remedy omits a command for which a value is missing. */
 export interface RemedyFacts {
@@ -20,13 +14,17 @@ export interface RemedyFacts {
   /** The partitions in which the group has processed nothing. */
   readonly unreadPartitions?: readonly TopicPartition[] | undefined
   readonly transactionalId?: string | undefined
+  /** A subject of the schema registry. */
+  readonly subject?: string | undefined
   readonly partition?: string | undefined
   /** The offset of the record that the problem is about. */
   readonly offset?: string | undefined
   readonly nextOffset?: string | undefined
   /** The value of a topic config that ends the problem. */
   readonly configValue?: string | undefined
-  readonly acls?: readonly MissingAcl[] | undefined
+  readonly acls?: readonly AclGrant[] | undefined
+  /** Whether the option `acls` of a project file or a test defines the ACLs. */
+  readonly hasDeclaredAcls?: boolean | undefined
 }
 
 export interface RemedyContext extends RemedyFacts {

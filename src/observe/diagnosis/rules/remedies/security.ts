@@ -1,16 +1,46 @@
-import type { Remedy } from './remedy.js'
+import { type AclGrant, aclEntries, flowYaml } from '../../../../security/acl/acl-text.js'
+import type { Remedy, RemedyContext } from './remedy.js'
 
-const MAX_COMMANDS = 4
+const MAX_ACLS = 4
+/** `samsa acls create` would read these names as a list, and allow other resources. */
+const NOT_LITERAL = /,|^\s|\s$/
+const NAMED_TYPES: readonly string[] = ['TOPIC', 'GROUP', 'TRANSACTIONAL_ID']
 
-export const createAcls: Remedy = ({ acls = [], command }) => {
-  const sentences = acls.map(({ principal, operation, resource, name }) => {
-    const options = ['--principal', principal, '--operation', operation, `--${resource}`, name]
-    return `If it may ${operation} the ${resource.replace('-', ' ')}, run ${command('acls create', [], options)}.`
-  })
+export const createAcls: Remedy = (context) => {
+  const { acls = [], hasDeclaredAcls } = context
+  const sentences = [...new Set(acls.flatMap((acl) => sentenceFor(acl, context) ?? []))]
   return [
-    acls.length === 0 &&
-      'Create an ACL that allows the operation. An idempotent producer needs write access to a topic.',
-    ...[...new Set(sentences)].slice(0, MAX_COMMANDS),
+    acls.some(({ operations }) => operations.includes('IDEMPOTENT_WRITE')) &&
+      'An idempotent producer needs write access to its topics, and then no ACL on the cluster.',
+    sentences.length === 0 && 'Create an ACL that allows the operation.',
+    ...sentences.slice(0, MAX_ACLS),
+    hasDeclaredAcls && 'Then restart samsa. In a test, `acls` is an option of the broker.',
     'Remove any ACL that denies the operation.',
+    `To find all ACLs of a service, run it once on samsa without ACLs, and then ${context.command('acls needed')}.`,
   ]
+}
+
+function sentenceFor(acl: AclGrant, context: RemedyContext): string | undefined {
+  const operation = optionText(acl.operations[0]!)
+  if (operation === 'idempotent-write') return undefined
+  const condition = `To allow ${operation} on the ${optionText(acl.resourceType).replace('-', ' ')}`
+  // A start replaces all ACLs with the declared ones.
+  if (context.hasDeclaredAcls)
+    return `${condition}, add \`- ${flowYaml(aclEntries(acl)[0])}\` to \`acls\` in the project file.`
+  const resource = resourceOptions(acl)
+  if (resource === undefined) return undefined
+  const options = ['--principal', acl.principal, '--operation', operation, ...resource]
+  const name = acl.resourceType === 'CLUSTER' ? 'acls create --cluster' : 'acls create'
+  return `${condition}, run ${context.command(name, [], options)} as an administrator.`
+}
+
+const optionText = (name: string): string => name.toLowerCase().replaceAll('_', '-')
+
+/** Returns undefined if the command cannot name the resource. */
+function resourceOptions(acl: AclGrant): readonly string[] | undefined {
+  const { resourceType, resourceName, patternType } = acl
+  if (resourceType === 'CLUSTER') return []
+  if (!NAMED_TYPES.includes(resourceType) || NOT_LITERAL.test(resourceName)) return undefined
+  const pattern = patternType === 'PREFIXED' ? ['--pattern', 'prefixed'] : []
+  return [`--${optionText(resourceType)}`, resourceName, ...pattern]
 }
