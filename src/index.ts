@@ -91,6 +91,7 @@ export type {
   AclRule,
 } from './harness/options/acl-rule.js'
 export type { Isolation, LinkOptions } from './harness/options/link-options.js'
+export type { NeededAcls, NeededAclsQuery, NeededResource } from './harness/options/needed-acls.js'
 export type { ProfileName } from './harness/options/profiles.js'
 export type {
   Acls,

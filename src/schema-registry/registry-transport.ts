@@ -90,7 +90,11 @@ export class RegistryTransport {
     try {
       const response = await fetch(`${this.#url}${path}`, {
         method,
-        headers: { ...this.#headers, ...(body && { 'content-type': MEDIA_TYPE }) },
+        headers: {
+          'user-agent': 'samsa-command',
+          ...this.#headers,
+          ...(body && { 'content-type': MEDIA_TYPE }),
+        },
         signal: abort.signal,
         ...(body && { body: JSON.stringify(body) }),
       })
