@@ -13,6 +13,7 @@ import { clusterRoutes } from '../cluster/routes.js'
 import type { ConsoleContext } from '../context.js'
 import { decodeRoutes } from '../decode/routes.js'
 import { diagramRoutes } from '../diagram/routes.js'
+import { lagRoutes } from '../groups/lag-routes.js'
 import { groupsRoutes } from '../groups/routes.js'
 import { logFilesRoutes } from '../log-files/routes.js'
 import { referenceRoutes } from '../reference/routes.js'
@@ -70,6 +71,7 @@ export const consoleRoutes = (monitor: ProblemMonitor): readonly Route<ConsoleCo
   ...clientsRoutes(monitor),
   ...diagramRoutes(),
   ...groupsRoutes(monitor),
+  ...lagRoutes(monitor),
   ...transactionsRoutes(),
   ...topicsRoutes(),
   ...topicClientRoutes(),

@@ -14,6 +14,7 @@ import { formatCount } from '../components/format.js'
 import { Tabs } from '../components/tabs.js'
 import { linkTo, navigate } from '../location.js'
 import { Assignment } from './assignment.js'
+import { LagAnswers } from './lag-answers.js'
 import { LagChart } from './lag-chart.js'
 import { PartitionTable } from './partition-table.js'
 import { Rebalances } from './rebalances.js'
@@ -44,6 +45,7 @@ export function GroupView({ groupId, tab }: { groupId: string; tab: string | und
       {group.problems.map((problem) => (
         <ProblemCard key={problem.id} problem={problem} />
       ))}
+      <LagAnswers groupId={groupId} />
       <Findings findings={group.findings.filter(({ text }) => !shown.includes(text))} />
       <Tabs
         label="Group views"
