@@ -28,7 +28,7 @@ const MAX_DETAILS = 50
 /** The cost of one sentence, in the units of the work budget. */
 const SENTENCE_UNITS = 50
 
-/** Lists the clients that got nothing first, and admin clients last. Otherwise, the newest come first. */
+/** Lists the applications that got nothing first, and admin clients and commands last. Otherwise, the newest come first. */
 export async function describeClients(
   context: ActivityContext,
 ): Promise<readonly ClientActivity[]> {
@@ -41,12 +41,14 @@ export async function describeClients(
 }
 
 function isListed({ run, isIncomplete }: ObservedClient): boolean {
-  if (run.role !== 'other') return true
+  const isCommand = run.first.clientId === COMMAND_CLIENT_ID
+  if (run.role !== 'other') return !isCommand || run.isConnected
   // The connection on which it produced or fetched may have been evicted.
-  return run.first.clientId !== COMMAND_CLIENT_ID && (!isIncomplete || run.isConnected)
+  return !isCommand && (!isIncomplete || run.isConnected)
 }
 
-function rankOf({ role, records }: ClientActivity): number {
+function rankOf({ client, role, records }: ClientActivity): number {
+  if (client === COMMAND_CLIENT_ID) return 3
   if (role === 'admin') return 2
   return records === 0 ? 0 : 1
 }
