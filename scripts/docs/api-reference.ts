@@ -39,7 +39,7 @@ const SECTIONS: readonly (readonly [title: string, files: RegExp])[] = [
   ['Topics, groups and the journal', /^(observe|admin)\//],
   ['Seeds and snapshots', /^harness\/(seed|snapshot)\/|^record-io\/|^schema-registry\//],
   ['Faults', /^harness\/faults\/|^util\/name-matcher/],
-  ['Security', /^harness\/options\/(acl-rule|security-options)/],
+  ['Security', /^harness\/options\/(acl-rule|needed-acls|security-options)/],
   ['Kafka APIs and errors', /^protocol\//],
 ]
 

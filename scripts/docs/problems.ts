@@ -38,7 +38,16 @@ const PLACEHOLDERS: RemedyFacts = {
   offset: 'N',
   nextOffset: 'N+1',
   configValue: 'VALUE',
-  acls: [{ principal: 'USER', operation: 'read', resource: 'topic', name: 'TOPIC' }],
+  acls: [
+    {
+      principal: 'USER',
+      operations: ['READ'],
+      resourceType: 'TOPIC',
+      resourceName: 'TOPIC',
+      patternType: 'LITERAL',
+    },
+  ],
+  subject: 'SUBJECT',
 }
 
 const CONSOLE_NOTES: readonly string[] = [

@@ -51,10 +51,11 @@ export const EXCLUSIONS: Readonly<Record<string, readonly string[]>> = {
       POST /schemas/{subject}/serialize`),
   ],
   'It grows with users, requests or an uploaded capture, which this benchmark does not vary.': [
-    ...commands('users, wait request'),
+    ...commands('users, wait request, acls needed'),
+    ...api('Acls', 'needed'),
     ...api('Users', 'names'),
     ...api('RunningBrokers', 'waitForRequest'),
-    ...control('POST /wait/request'),
+    ...control('POST /wait/request, GET /acls/needed'),
     ...pages('POST /exchanges/open, POST /bytes'),
   ],
   'A timed command sends this request.':
@@ -65,6 +66,7 @@ export const EXCLUSIONS: Readonly<Record<string, readonly string[]>> = {
   'It calls the same code as a timed entry point.': [
     ...commands('configs unset, faults rebalance, faults redeliver'),
     ...tools('run-class'),
+    ...pages('GET /groups/{groupId}/lag'),
     ...api('RunningBroker', 'stop, start'),
     ...api('RunningBrokers', 'close'),
     ...control(`PUT /share-groups/{groupId}/offsets, POST /groups/{groupId}/rebalance,
