@@ -127,7 +127,7 @@ export function clientCommand(name: string): CommandDefinition<CommandForm> {
       kafka.map((form) => ({
         effect: (parsed: UncheckedArguments) => effectOf(form, parsed),
         ...form,
-        sendsRequests: true,
+        sendsRequests: !form.findsLocalBroker,
       })),
       KAFKA_OPTIONS,
     )
