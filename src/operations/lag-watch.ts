@@ -8,8 +8,13 @@ import { hasUnread } from '../observe/inspect/lag.js'
 import { analyzeLag, isRecent, type LagAnalysis } from '../observe/inspect/lag-analysis.js'
 import { type LagRow, OffsetSamples, trendOf } from '../observe/inspect/lag-rates.js'
 import { firstUnread, oldestUnread } from '../observe/inspect/lag-records.js'
-import { PartitionMap, partitionIndexes, partitionOffsets } from '../observe/inspect/offsets.js'
-import type { TopicPartition } from '../protocol/topic-partition.js'
+import {
+  offsetsAt,
+  PartitionMap,
+  partitionIndexes,
+  partitionOffsets,
+} from '../observe/inspect/offsets.js'
+import { partitionName, type TopicPartition } from '../protocol/topic-partition.js'
 import { mapInBatches } from '../util/map-in-batches.js'
 
 /** The longest default watch, in ms. It includes two commits at the default interval of 5 s. */
@@ -21,8 +26,9 @@ const MAX_MARKERS = 2
 
 export interface LagWatch {
   readonly group: GroupDescription
-  /** Its lags must be exact, and not upper bounds. */
   readonly report: Pick<GroupReport, 'offsets' | 'uncommitted'>
+  /** False if the lags of the partitions without a commit are upper bounds. */
+  readonly hasStartOffsets: boolean
   /** Returns the time for record ages, in ms since the Unix epoch. */
   readonly wallMs: () => number
   /** By default, only a group with members and older records is watched, and only until its trend is known. */
@@ -31,15 +37,20 @@ export interface LagWatch {
   readonly onWatch?: (watchMs: number) => void
 }
 
-/** Returns `caught-up` if the lag has ended meanwhile. Returns undefined for a group without lag, and for a share group, whose unread records are not contiguous. */
+/**
+ * Returns `caught-up` if the lag has ended meanwhile. Returns undefined for a group without a certain lag,
+ * and for a share group, whose unread records are not contiguous.
+ */
 export async function watchLag(
   brokers: Brokers,
   watch: LagWatch,
 ): Promise<LagAnalysis | 'caught-up' | undefined> {
   const { group, report, wallMs } = watch
-  const hasLag = [...report.offsets, ...report.uncommitted].some(({ lag }) => lag)
+  const hasLag = [...report.offsets, ...(watch.hasStartOffsets ? report.uncommitted : [])].some(
+    ({ lag }) => lag,
+  )
   if (group.type === 'share' || !hasLag) return undefined
-  let rows = await firstRows(brokers, watch)
+  let rows = await withEstimates(brokers, await firstRows(brokers, watch))
   const samples = new OffsetSamples(MAX_SAMPLES + 1)
   const isWorthWatching = async (): Promise<boolean> =>
     group.members.length > 0 && !isRecent(await oldestUnread(brokers, rows, wallMs()))
@@ -68,7 +79,7 @@ function isMeasured(rows: readonly LagRow[], samples: OffsetSamples): boolean {
 
 async function firstRows(
   brokers: Brokers,
-  { group, report }: LagWatch,
+  { group, report, hasStartOffsets }: LagWatch,
 ): Promise<readonly LagRow[]> {
   const owners = new PartitionMap<string>()
   for (const { memberId, assignment } of group.members) {
@@ -84,8 +95,36 @@ async function firstRows(
     const known = bounds.get(topic, partition)
     if (known === undefined || lag === null) return []
     const owner = owners.get(topic, partition) ?? null
+    if (offset === undefined && !hasStartOffsets)
+      return {
+        topic,
+        partition,
+        owner,
+        position: known.highWatermark,
+        lag: 0,
+        isEstimate: true,
+        ...known,
+      }
     const position = offset ?? Math.max(0, known.highWatermark - lag)
     return { topic, partition, owner, position, lag, ...known }
+  })
+}
+
+/**
+ * Estimates the positions without a commit. Wherever the group has started, it needs the records that
+ * are as new as its oldest unread one.
+ */
+async function withEstimates(
+  brokers: Brokers,
+  rows: readonly LagRow[],
+): Promise<readonly LagRow[]> {
+  const unknown = rows.filter(({ isEstimate }) => isEstimate)
+  const oldest = unknown.length > 0 ? await oldestUnread(brokers, rows, 0) : undefined
+  if (oldest === undefined) return rows
+  const offsets = await offsetsAt(brokers, partitionIndexes(unknown), BigInt(oldest.timestampMs))
+  return rows.map((row) => {
+    const position = offsets.get(partitionName(row)) ?? -1
+    return position < 0 ? row : { ...row, position, lag: Math.max(0, row.highWatermark - position) }
   })
 }
 
@@ -103,6 +142,7 @@ async function nextRows(
     ...row,
     ...bounds.get(row.topic, row.partition),
     position: commits.get(row.topic, row.partition) ?? row.position,
+    isEstimate: row.isEstimate === true && commits.get(row.topic, row.partition) === undefined,
   }))
   return mapInBatches([...next.entries()], async ([i, row]) => {
     const before = rows[i]!

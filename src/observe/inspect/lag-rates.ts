@@ -20,6 +20,8 @@ export interface LagRow extends TopicPartition {
   readonly position: number
   /** 0 if no record after the position is readable. */
   readonly lag: number
+  /** Whether the real position can be lower, because the member has not committed and its start is unknown. */
+  readonly isEstimate?: boolean
   readonly logStartOffset: number
   readonly highWatermark: number
   readonly lastStableOffset: number

@@ -24,6 +24,7 @@ type Leaders = Pick<Brokers, 'leader'>
 
 export interface OldestRecord extends TopicPartition {
   readonly offset: number
+  readonly timestampMs: number
   /** The time since its timestamp, or 0 if that is in the future. */
   readonly ageMs: number
   /** False if a partition that was not read can have an older record. */
@@ -56,9 +57,9 @@ export async function oldestUnread(
   })
   const found = heads.flat().sort((a, b) => a.timestampMs - b.timestampMs)
   if (found.length === 0) return undefined
-  const { timestampMs, ...place } = found[0]!
-  const isExact = found.length === lagging.length
-  return { ...place, ageMs: Math.max(0, Math.round(wallMs - timestampMs)), isExact }
+  const oldest = found[0]!
+  const isExact = found.length === lagging.length && !lagging.some(({ isEstimate }) => isEstimate)
+  return { ...oldest, ageMs: Math.max(0, Math.round(wallMs - oldest.timestampMs)), isExact }
 }
 
 /** Finds the most frequent key among the unread records of a partition. */

@@ -19,7 +19,7 @@ const DAY_MS = 86_400_000
 
 export const lagAnswers = ({ oldest, trend, cause }: LagAnalysis): LagAnswers => ({
   age: ageText(oldest),
-  trend: trendText(trend),
+  trend: trendText(trend, oldest?.isExact !== false),
   cause: [causeText(cause), stallText(cause, trend)].filter(Boolean).join(' '),
   remedy: trend.kind === 'shrinking' && !cause.isStalled ? null : remedyText(cause),
 })
@@ -39,7 +39,7 @@ function ageText(oldest: OldestRecord | null): string {
   return `The oldest unread record is ${isExact ? '' : 'at least '}${duration(ageMs)} old by its timestamp (offset ${offset} of \`${partitionName(oldest)}\`).`
 }
 
-function trendText(trend: LagTrend): string {
+function trendText(trend: LagTrend, isExact: boolean): string {
   const { kind, watchedMs, producedPerSecond, consumedPerSecond, remainingMs } = trend
   if (producedPerSecond === null) return 'The rates have not been measured.'
   const time = formatDuration(watchedMs)
@@ -55,7 +55,7 @@ function trendText(trend: LagTrend): string {
     case 'steady':
       return `The group is not catching up: the lag stays the same. ${rates}`
     case 'shrinking':
-      return `The group is catching up, and will be done in about ${duration(Math.ceil(remainingMs! / 1000) * 1000)}. ${rates}`
+      return `The group is catching up, and will be done in ${isExact ? 'about' : 'no less than'} ${duration(Math.ceil(remainingMs! / 1000) * 1000)}. ${rates}`
   }
 }
 

@@ -59,7 +59,14 @@ async function analyze(
 
 t.test('the age is that of the oldest record, and not of the largest lag', async (t) => {
   const { oldest, answers } = await analyze(rowsOf('keyed', [200, 0, 90, 0]))
-  t.strictSame(oldest, { topic: 'keyed', partition: 2, offset: 10, ageMs: 590_000, isExact: true })
+  t.strictSame(oldest, {
+    topic: 'keyed',
+    partition: 2,
+    offset: 10,
+    timestampMs: START_MS + 10_000,
+    ageMs: 590_000,
+    isExact: true,
+  })
   t.match(answers.age, /9 min 50 s old/)
 })
 
@@ -188,7 +195,35 @@ t.test('a watch ends when the group has caught up', async (t) => {
   const [group, report] = [await kafka.group('done'), await kafka.offsets('done')]
   await kafka.commitOffsets('done', { even: 100 })
   t.equal(
-    await watchLag(kafka.brokers, { group, report, wallMs: Date.now, watchMs: 5000 }),
+    await watchLag(kafka.brokers, {
+      group,
+      report,
+      hasStartOffsets: true,
+      wallMs: Date.now,
+      watchMs: 5000,
+    }),
     'caught-up',
   )
+})
+
+t.test('partitions without a commit do not make another one the cause', async (t) => {
+  const report = {
+    offsets: [{ topic: 'even', partition: 0, offset: 60, metadata: '', lag: 40 }],
+    uncommitted: [1, 2, 3].map((partition) => ({ topic: 'even', partition, lag: 100 })),
+  }
+  const assignment = [{ topic: 'even', partitions: [0, 1, 2, 3] }]
+  const member = {
+    memberId: 'a',
+    instanceId: null,
+    clientId: 'a',
+    clientHost: '',
+    subscription: [],
+    assignment,
+  }
+  const group = { ...(await kafka.group('idle')), members: [member] }
+  const watch = { group, report, hasStartOffsets: false, wallMs: Date.now, watchMs: 0 }
+  assertMatch(t, await watchLag(kafka.brokers, watch), {
+    oldest: { offset: 60, isExact: false },
+    cause: { kind: 'spread', topicPartitions: 4 },
+  })
 })

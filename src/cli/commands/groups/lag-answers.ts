@@ -19,15 +19,16 @@ export async function explainLag(
 ): Promise<{ readonly json: object; readonly lines: readonly string[] }> {
   const { brokers } = await call.kafka()
   // Without the control API, the start of a consumer that has not committed is unknown.
-  const hasStarts = report.uncommitted.some(({ lag }) => lag) && (await call.findControlApi())
-  const uncommitted = report.uncommitted.filter(({ lag }) => hasStarts || lag === 0)
+  const hasStartOffsets =
+    report.uncommitted.every(({ lag }) => !lag) || (await call.findControlApi()) !== undefined
   const onWatch = (maxMs: number): void => {
     if (call.isTerminal)
       call.notify(`measuring the rates for up to ${formatDuration(maxMs)}; --watch 0 skips this`)
   }
   const analysis = await watchLag(brokers, {
     group,
-    report: { offsets: report.offsets, uncommitted },
+    report,
+    hasStartOffsets,
     wallMs: call.recordTimeMs,
     watchMs,
     onWatch,
@@ -55,5 +56,5 @@ function watchAdvice({ oldest, trend, cause }: LagAnalysis): string {
   if (isMeasured || cause.kind === 'no-members' || cause.kind === 'open-transaction') return ''
   const ageMs = Math.min(oldest?.ageMs ?? 0, MAX_ADVISED_MS / 2)
   const minutes = Math.ceil(Math.max(1, 2 * ageMs, 2 * trend.watchedMs) / 60_000)
-  return ` To measure for longer, add --watch ${minutes}m.`
+  return ` To measure it, add --watch ${minutes}m.`
 }

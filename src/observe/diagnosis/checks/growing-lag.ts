@@ -36,6 +36,9 @@ export async function analyzeGroup(
   { brokers, wallMs, lagHistories, histories = [] }: Omit<EvidenceSource, 'nowMs'>,
 ): Promise<LagAnalysis | undefined> {
   if (type === 'share' || !histories.every((each) => each.mayReadLogs())) return undefined
+  // Without these partitions, the others would seem to have all of the lag.
+  if (partitions.some((each) => each.isStartUnknown && each.highWatermark !== each.logStartOffset))
+    return undefined
   const samples = lagHistories?.get(groupId)?.offsets
   return analyzeLag(brokers, { rows: lagRows(partitions), members, samples, wallMs })
 }
