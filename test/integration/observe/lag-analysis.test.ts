@@ -227,3 +227,43 @@ t.test('partitions without a commit do not make another one the cause', async (t
     cause: { kind: 'spread', topicPartitions: 4 },
   })
 })
+
+t.test('the slowest member decides the estimate', async (t) => {
+  t.equal(
+    simulate([
+      [3000, 0, 100],
+      [4000, 0, 200],
+    ]).trend.remainingMs,
+    15_000,
+  )
+})
+
+t.test('a partition that has only recently become hot is found by its new records', async (t) => {
+  const rows = rowsOf('even', [90, 0, 0, 0])
+  const samples = new OffsetSamples(2)
+  const arrived = [300, 20, 20, 20]
+  samples.add(
+    rows.map((row, i) => ({ ...row, highWatermark: 100 - arrived[i]! })),
+    0,
+  )
+  samples.add(rows, 5000)
+  assertMatch(t, (await analyze(rows, samples)).cause, {
+    kind: 'hot-partition',
+    recordShare: 300 / 360,
+  })
+})
+
+t.test('an aborted record is not the oldest', async (t) => {
+  const records = [{ value: 'a', transaction: 'aborted' as const }, { value: 'b' }]
+  const seed = { topics: { mixed: { records } }, groups: { reader: { offsets: { mixed: 0 } } } }
+  const { bootstrapServers } = (await startKafka(t, { seed })).broker
+  const { lagAnalysis } = await commandLine(t).run([
+    'groups',
+    'describe',
+    'reader',
+    '--lag',
+    '-b',
+    bootstrapServers,
+  ])
+  t.equal(lagAnalysis.oldest.offset, 2)
+})

@@ -139,3 +139,15 @@ t.test('the notes state what the list lacks', async (t) => {
   t.notOk(full.isComplete)
   t.match(full.notes[1], /incomplete/)
 })
+
+t.test('the requests of a broker in another process are omitted', async (t) => {
+  const history = new AccessHistory()
+  const subject = {
+    principal: 'User:ANONYMOUS',
+    clientAddress: '',
+    apiKey: 1,
+    clientId: 'broker-2-fetcher-0',
+  }
+  history.add(subject, AclOperation.CLUSTER_ACTION, ResourceType.CLUSTER, 'kafka-cluster', true)
+  t.strictSame([...history], [])
+})
