@@ -119,7 +119,7 @@ async function withEstimates(
   rows: readonly LagRow[],
 ): Promise<readonly LagRow[]> {
   const unknown = rows.filter(({ isEstimate }) => isEstimate)
-  const oldest = unknown.length > 0 ? await oldestUnread(brokers, rows, 0) : undefined
+  const oldest = unknown.length > 0 ? await oldestUnread(brokers, rows, Infinity) : undefined
   if (oldest === undefined) return rows
   const offsets = await offsetsAt(brokers, partitionIndexes(unknown), BigInt(oldest.timestampMs))
   return rows.map((row) => {

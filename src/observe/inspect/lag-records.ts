@@ -19,6 +19,8 @@ const SAMPLE_POINTS = 8
 const RECORDS_PER_POINT = 125
 const POINT_BYTES = 64 * 1024
 const MAX_KEY_LENGTH = 60
+/** A timestamp that is further in the future gives no age. */
+const MAX_SKEW_MS = 5000
 
 type Leaders = Pick<Brokers, 'leader'>
 
@@ -52,6 +54,7 @@ export async function oldestUnread(
   const heads = await mapInBatches(lagging.slice(0, MAX_PARTITIONS), async (row) => {
     const [record] = await readFrom(brokers, row, firstUnread(row), row.highWatermark, 1)
     if (record === undefined || record.timestamp < 0) return []
+    if (record.timestamp > wallMs + MAX_SKEW_MS) return []
     const { topic, partition } = row
     return [{ topic, partition, offset: record.offset, timestampMs: record.timestamp }]
   })

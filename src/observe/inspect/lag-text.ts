@@ -34,7 +34,7 @@ const namesOf = ({ partitions }: LagCause): string =>
 
 function ageText(oldest: OldestRecord | null): string {
   if (oldest === null)
-    return 'The age is unknown, because no unread record with a timestamp could be read.'
+    return 'The age is unknown, because no unread record with a past timestamp could be read.'
   const { ageMs, isExact, offset } = oldest
   return `The oldest unread record is ${isExact ? '' : 'at least '}${duration(ageMs)} old by its timestamp (offset ${offset} of \`${partitionName(oldest)}\`).`
 }

@@ -267,3 +267,8 @@ t.test('an aborted record is not the oldest', async (t) => {
   ])
   t.equal(lagAnalysis.oldest.offset, 2)
 })
+
+t.test('timestamps in the future do not make a lag recent', async (t) => {
+  const found = await analyze(rowsOf('even', [80, 70, 60, 40]), undefined, START_MS)
+  assertMatch(t, found, { oldest: null, cause: { kind: 'spread' } })
+})

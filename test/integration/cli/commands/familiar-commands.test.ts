@@ -100,7 +100,10 @@ t.test('a group commits exactly the printed records, and its lag is shown', asyn
   const { terminal, piped, notices } = await setUp(t)
   t.equal(await piped('consume orders -g g -n 2 -f %s'), 'ab')
   t.match(await terminal('groups'), /^GROUP +TYPE +STATE +MEMBERS +LAG\ng +classic +Empty +0 +4$/)
-  t.match(await terminal('group describe g'), /lag 4\n\nTOPIC.*\norders +0 +2 +1\norders +1 +0 +3$/)
+  t.match(
+    await terminal('group describe g'),
+    /lag 4\n\nTOPIC.*\norders +0 +2 +1\norders +1 +0 +3\n\nAge: /,
+  )
   t.equal(await piped('groups describe g'), 'g: classic, Empty, 0 members')
   t.match(await piped('groups'), /MEMBERS\ng +classic +Empty +0$/)
   t.equal(await piped('groups --lag'), await terminal('groups'))
