@@ -53,7 +53,7 @@ function verdictSentences(review: Review): string[] {
   const demands = directionsOf(level).map((direction) => DEMANDS[direction])
   const meaning =
     level === 'NONE' ? 'allows any change' : `requires that ${demands.join(', and that ')}`
-  const sentence = `${review.new} ${verdict} with ${old} at the level ${level}, which ${meaning}.`
+  const sentence = `${review.new.replace(/^the /, 'The ')} ${verdict} with ${old} at the level ${level}, which ${meaning}.`
   if (registryMessages !== undefined)
     return [sentence, "That is the registry's decision. Its rules differ from Confluent's here."]
   return [sentence, ...(isCompatible ? orderAdvice(comparisons[0]!) : [])]

@@ -62,7 +62,7 @@ export async function checkSchema(
   const { formats } = registry
   const source = await registry.source({ ...content, subject })
   await formats.print(content.schemaType, source)
-  const edited = { name: 'this schema', schemaType: content.schemaType, source }
+  const edited = { name: 'the schema', schemaType: content.schemaType, source }
   const review = await unlessAbsent(reviewSubject({ schemas: registry, formats }, subject, edited))
   if (review === undefined) {
     const messages = [

@@ -122,9 +122,8 @@ function Verdict({ of }: { of: CompatibilityVerdict | ApiError }) {
   return (
     <ul class="findings" aria-label="Compatibility check" aria-live="polite">
       <li class={of.isCompatible ? 'good' : 'bad'}>
-        {of.isCompatible ? 'The schema is compatible.' : 'The schema is not compatible:'}
-        {of.messages.map((message) => (
-          <p key={message}>{message}</p>
+        {of.messages.map((message, i) => (
+          <p key={i}>{message}</p>
         ))}
       </li>
     </ul>

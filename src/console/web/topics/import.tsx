@@ -45,7 +45,9 @@ export function Import({ topic, onClose }: { topic: string; onClose: () => void 
   const [partitionByKey, setPartitionByKey] = useState(false)
   const [subject, setSubject] = useState('')
   const valueSubject = subject.trim() || undefined
-  const question = useQuestion([file, options, partitionByKey, subject])
+  const [skipSchemas, setSkipSchemas] = useState(false)
+  const settings = { options, partitionByKey, valueSubject, skipSchemas }
+  const question = useQuestion([file, options, partitionByKey, subject, skipSchemas])
   const [reached, setReached] = useState<{ question: object; stage: Stage }>()
   const stage: Stage =
     reached && (reached.question === question || reached.stage.name !== 'ready')
@@ -61,11 +63,11 @@ export function Import({ topic, onClose }: { topic: string; onClose: () => void 
     setReached(undefined)
   }
   const check = async () => {
-    const result = await checkFile(topic, file!, { options, partitionByKey, valueSubject })
+    const result = await checkFile(topic, file!, settings)
     setStage('readings' in result ? { name: 'unclear', result } : { name: 'ready', result })
   }
   const produce = async () => {
-    const body = { options, partitionByKey, valueSubject, resume: resume || undefined }
+    const body = { ...settings, resume: resume || undefined }
     const { count, warnings } = isLarge(file!)
       ? await importChunks(topic, file!, partitionByKey, resume, setStatus)
       : await sendFile<CheckedFile>(topic, file!, body)
@@ -99,6 +101,9 @@ export function Import({ topic, onClose }: { topic: string; onClose: () => void 
           onChecked={setPartitionByKey}
         />
         {!isDone && <SubjectField topic={topic} value={subject} onValue={setSubject} />}
+        {!isDone && (
+          <Checkbox label="Skip schemas" checked={skipSchemas} onChecked={setSkipSchemas} />
+        )}
         {!isDone && <Options options={options} onChange={setOptions} />}
         {!isDone && <ResumeField value={resume} onValue={setResume} />}
         {status && <div role="status">{status}</div>}
@@ -133,7 +138,7 @@ const SubjectField = ({
     label="Value subject"
     value={value}
     suggestions={[`${topic}-value`]}
-    help="Optional. Serializes the values with this subject's latest schema."
+    help={`Serializes the values with its latest schema (default: ${topic}-value, if it exists).`}
     onValue={onValue}
   />
 )

@@ -54,7 +54,10 @@ export function Produce(props: ProduceProps) {
   const [headers, setHeaders] = useState<readonly Header[]>(draft.headers ?? [])
   const [warnings, setWarnings] = useState<readonly string[]>([])
   const send = async () => {
-    const found = plainValueWarnings(value, `${topic}-value`, subjects)
+    const found = [
+      ...plainTextWarnings(key, topic, 'key', subjects),
+      ...plainTextWarnings(value, topic, 'value', subjects),
+    ]
     const record = {
       ...(await toRecord(key, value, headers, (message) => found.push(message))),
       partition: partition === '' || !isSameTopic ? undefined : Number(partition),
@@ -172,14 +175,16 @@ const PartitionField = ({
   />
 )
 
-function plainValueWarnings(
+function plainTextWarnings(
   { kind }: Typed,
-  subject: string,
+  topic: string,
+  part: 'key' | 'value',
   subjects: readonly string[],
 ): string[] {
+  const subject = `${topic}-${part}`
   if ((kind !== 'text' && kind !== 'json') || !subjects.includes(subject)) return []
   return [
-    `The topic has the subject ${subject}, but this value has no schema. Schema registry deserializers will reject it.`,
+    `The topic has the subject ${subject}, but this ${part} has no schema. Schema registry deserializers will reject it.`,
   ]
 }
 
@@ -232,9 +237,7 @@ function useExample(empty: Typed, edited: Typed | undefined): Typed {
 /** Selects the format that the topic's messages or subject suggest. */
 function emptyValue(topic: string, subjects: readonly string[], latest?: MessageRow): Typed {
   const usual = subjects.find((each) => each === `${topic}-value`)
-  const subject = latest
-    ? latest.value.decoded && (usual ?? latest.value.decoded.schema.subject)
-    : usual
+  const subject = usual ?? latest?.value.decoded?.schema.subject
   if (subject !== undefined) return { kind: 'schema', text: '', subject }
   return { kind: latest?.value.kind === 'json' ? 'json' : 'text', text: '' }
 }
