@@ -2,6 +2,7 @@ import { systemNetwork } from '../env/net/node-network.js'
 import { onStopSignal } from '../env/process/signals.js'
 import { systemRandom } from '../env/random.js'
 import { systemClock } from '../env/time/clock.js'
+import { KafkaError } from '../protocol/errors.js'
 import { parseInteger } from '../util/input-values.js'
 import { localControlOptions, projectControlOptions } from './commands/local/console.js'
 import type { CommandHost, Reports } from './context/command.js'
@@ -57,9 +58,17 @@ export async function runToExit(invocation: ClientInvocation, host: CommandHost)
   } catch (error) {
     if (isClosedPipe(error)) return 0
     notices.forEach(printNotice)
-    const failureCode = reportError(error, host.printStderr)
+    const failureCode = reportError(await withRemedy(error), host.printStderr)
     return exitCode || failureCode
   }
+}
+
+/** Explains a bare Kafka error as the console does. */
+async function withRemedy(error: unknown): Promise<unknown> {
+  if (!(error instanceof KafkaError)) return error
+  const { explainError } = await import('../protocol/reference/explain-error.js')
+  error.message = explainError(error)
+  return error
 }
 
 /**

@@ -1,8 +1,11 @@
 import { yieldToEventLoop } from '../env/time/scheduler.js'
 
+/** Maximum number of rows in a sorted table, which a page also polls. */
+export const MAX_SORTED_ROWS = 10_000
+
 /**
- * Describes the first `limit` items of a list. With `all`, which a sorted table needs, describes every item,
- * `limit` at a time.
+ * Describes the first `limit` items of a list. With `all`, which a sorted table needs, describes up to
+ * {@link MAX_SORTED_ROWS}, `limit` at a time.
  */
 export async function describeRows<T, R>(
   items: readonly T[],
@@ -10,9 +13,10 @@ export async function describeRows<T, R>(
   describe: (items: readonly T[]) => Promise<readonly R[]>,
 ): Promise<readonly R[]> {
   const rows = [...(await describe(items.slice(0, limit)))]
-  for (let start = limit; all && start < items.length; start += limit) {
+  const end = all ? Math.min(items.length, MAX_SORTED_ROWS) : 0
+  for (let start = limit; start < end; start += limit) {
     await yieldToEventLoop()
-    rows.push(...(await describe(items.slice(start, start + limit))))
+    rows.push(...(await describe(items.slice(start, Math.min(start + limit, end)))))
   }
   return rows
 }

@@ -6,6 +6,7 @@ import { addressText } from '../../env/net/address-text.js'
 import { ConfigResourceType } from '../../metadata/config/resource.js'
 import { minIsrOf } from '../../observe/inspect/min-isr.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import { MAX_SORTED_ROWS } from '../describe-rows.js'
 import type { FindReassignments } from '../reassignment-probe.js'
 import { isUnderReplicated, type ReplicaChanges, replicaChanges } from '../replication.js'
 
@@ -109,7 +110,7 @@ export async function clusterOverview(
         replicas: partitions.filter(({ replicas }) => replicas.includes(nodeId)).length,
       }))
       .sort((a, b) => a.nodeId - b.nodeId),
-    partitions: query.all ? matching : matching.slice(0, MAX_PARTITIONS),
+    partitions: matching.slice(0, query.all ? MAX_SORTED_ROWS : MAX_PARTITIONS),
     matchCount: matching.length,
     partitionCount: partitions.length,
     underReplicated: partitions.filter(isBehind).length,

@@ -229,7 +229,7 @@ export const ACTIONS: Readonly<Record<string, Action>> = {
   'POST /faults': { path: 'faults', open: oneClick(/^The next Produce fails/) },
   'DELETE /faults': { path: 'faults', setUp: withFault, open: oneClick('Stop all') },
   'DELETE /faults/{id}': { path: 'faults', setUp: withFault, open: oneClick(/^Stop fault/) },
-  'POST /clock': { path: 'faults/time', open: oneClick('+ 10s') },
+  'POST /clock': { path: 'faults/time', open: dialog('+ 10s') },
   'POST /seed': { path: 'faults/data', open: oneClick('Load') },
   'POST /reset': { path: 'faults/data', open: dialog('Reset') },
   'POST /reset/undo': { path: 'faults/data', open: dialog('Undo the last reset') },

@@ -98,7 +98,10 @@ t.test('injects faults, advances the clock and resets the broker', async (t) => 
   const before = broker.clock.now()
   await page.getByRole('tab', { name: 'Time' }).click()
   await page.getByRole('button', { name: '+ 1h' }).click()
-  await until(() => broker.clock.now() === before + 3_600_000)
+  await page.getByRole('dialog').getByRole('button', { name: 'Advance the clock' }).click()
+  await page.getByRole('dialog').waitFor({ state: 'hidden' })
+  await page.getByRole('button', { name: '+ 1h' }).click()
+  await until(() => broker.clock.now() === before + 2 * 3_600_000)
 
   await page.getByRole('tab', { name: 'Data' }).click()
   await page.getByRole('button', { name: 'Reset', exact: true }).click()

@@ -63,7 +63,7 @@ export function PartitionsView({ cluster, query, onQuery }: PartitionsViewProps)
       {shown.length < matchCount && (
         <p class="explained">
           Showing the first {formatNumber(shown.length)} of {formatNumber(matchCount)} partitions.
-          Filtering and sorting cover all of them.
+          Filtering covers all of them, and sorting the first 10,000.
         </p>
       )}
       <Table

@@ -48,6 +48,9 @@ export function ConfirmButton(props: ConfirmButtonProps) {
   )
 }
 
+/** Returns a function that opens a confirmation, for an action that needs one only in some cases. */
+export const useConfirmation = (): Confirmer['open'] => useContext(ConfirmerContext)!.open
+
 /** Shows the confirmations of the buttons inside it, so that a dialog outlasts a button whose target has ended. */
 export function Confirmations({ children }: { children: ComponentChildren }) {
   const [current, setCurrent] = useState<{ shown: ConfirmButtonProps; isVoid?: boolean }>()

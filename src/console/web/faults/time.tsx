@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks'
 import { parseMilliseconds } from '../../../util/input-values.js'
 import { get, post, useAction, useQuery } from '../api.js'
+import { useConfirmation } from '../components/confirm-button.js'
 import { ErrorAlert, Pending } from '../components/display.js'
 import { Form, TextField } from '../components/form.js'
 
@@ -21,10 +22,19 @@ export function TimeView() {
     reload,
   } = useQuery((signal) => get<Clock>('/clock', { signal }), [], POLL_MS)
   const { run, error: failure } = useAction()
+  const confirm = useConfirmation()
+  const [isConfirmed, setConfirmed] = useState(false)
   if (clock === undefined) return <Pending error={error} />
   const advance = async (duration: string) => {
-    await post('/clock', { advance: parseMilliseconds('Duration', duration) })
-    reload()
+    const advanceMs = parseMilliseconds('Duration', duration)
+    const onConfirm = async () => {
+      await post('/clock', { advance: advanceMs })
+      setConfirmed(true)
+      reload()
+    }
+    if (isConfirmed) return onConfirm()
+    const children = `After ${duration.trim()}, retention and compaction delete the records that have expired. Further steps on this page need no confirmation.`
+    confirm({ action: 'Advance the clock', target: advanceMs, children, onConfirm })
   }
   return (
     <>

@@ -4,6 +4,7 @@ import type { ExchangeDetail } from '../../../traffic/capture/views.js'
 import type { ClusterOverview } from '../../cluster/overview.js'
 import type { ApiSummary } from '../../reference/views.js'
 import { ApiError, get, post, useQuery } from '../api.js'
+import { useConfirmation } from '../components/confirm-button.js'
 import { EmptyState, InlineMarkdown, Pending } from '../components/display.js'
 import { Form, Select, TextField } from '../components/form.js'
 import { Split } from '../components/split.js'
@@ -13,6 +14,8 @@ import { convertToVersion, emptyBody, isObject, type Json, type JsonObject } fro
 import { ExchangeView } from './details.js'
 import { useReference } from './frame.js'
 import { Fields } from './value-field.js'
+
+const DELETING_APIS = ['DeleteTopics', 'DeleteRecords', 'AlterConfigs', 'IncrementalAlterConfigs']
 
 /** Initial contents of the request editor. */
 export interface Draft {
@@ -27,15 +30,19 @@ export interface Draft {
 export function Composer({ draft }: { draft: Draft }) {
   const [response, setResponse] = useState<ExchangeDetail>()
   const [broker, setBroker] = useState(draft.broker)
+  const confirm = useConfirmation()
+  const send: RequestFormProps['onSend'] = async (request) => {
+    const { api } = request
+    const onConfirm = async () => setResponse(await post('api/requests', { ...request, broker }))
+    if (!DELETING_APIS.includes(api)) return onConfirm()
+    const children =
+      'This request can delete records. The broker processes it like any client request.'
+    confirm({ action: `Send ${api}`, target: api, children, onConfirm })
+  }
   return (
     <Split label="Request and response" first={42}>
       {[
-        <RequestForm
-          draft={draft}
-          onSend={async (request) =>
-            setResponse(await post('api/requests', { ...request, broker }))
-          }
-        >
+        <RequestForm draft={draft} onSend={send}>
           <BrokerSelect broker={broker} onBroker={setBroker} />
           <a href={linkTo(['inspector'])}>Back to requests</a>
         </RequestForm>,

@@ -100,8 +100,8 @@ export function SubjectList() {
       )}
       {total !== undefined && total > subjects.length && (
         <small>
-          Showing the first {subjects.length} of {formatNumber(total)} by name. Searching and
-          sorting cover all of them.
+          Showing the first {subjects.length} of {formatNumber(total)} by name. Searching covers all
+          of them, and sorting the first 10,000.
         </small>
       )}
     </>

@@ -105,8 +105,8 @@ export function TopicList({ search }: { search: string }) {
       {topics.length > 0 && clients.note}
       {value && value.total > topics.length && (
         <small>
-          Showing the first {topics.length} of {formatNumber(value.total)} by name. Searching and
-          sorting cover all of them.
+          Showing the first {topics.length} of {formatNumber(value.total)} by name. Searching covers
+          all of them, and sorting the first 10,000.
         </small>
       )}
     </>
