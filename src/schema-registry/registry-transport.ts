@@ -1,5 +1,6 @@
 import { type Random, systemRandom } from '../env/random.js'
 import { type Clock, pause, systemClock } from '../env/time/clock.js'
+import { excerpt } from '../util/format.js'
 import { RegistryError } from './registry-error.js'
 
 const MEDIA_TYPE = 'application/vnd.schemaregistry.v1+json'
@@ -12,6 +13,9 @@ const FIRST_BACKOFF_MS = 1000
 /** An HTTP status, or the code of a network error. */
 type Reason = number | string
 
+/** Karapace repeats a whole invalid schema in its message. */
+const MAX_SHOWN = 400
+const INVALID = 422
 const UNAUTHORIZED = 401
 const TOO_MANY_REQUESTS = 429
 /** Temporary failures of a request that had no effect. */
@@ -123,7 +127,7 @@ export class RegistryTransport {
     const { error_code: code = status, message = statusText } = (result ?? {}) as ErrorBody
     const retryAfterMs = this.#retryAfterMs(headers.get('retry-after') ?? '')
     const advice = retryAfterMs > 0 ? `; retry after ${Math.ceil(retryAfterMs / 1000)} s` : ''
-    const text = `${this.#url} responded: ${message} (status ${status} for ${request}${advice})`
+    const text = `${this.#url} responded: ${status === INVALID ? excerpt(String(message), MAX_SHOWN) : message} (status ${status} for ${request}${advice})`
     const login = status === UNAUTHORIZED && this.loginAdvice ? `. ${this.loginAdvice}` : ''
     const error = new RegistryError(status, code, text + login)
     return { error, reason: status, ...(retryAfterMs > 0 && { retryAfterMs }) }

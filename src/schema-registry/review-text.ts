@@ -68,9 +68,12 @@ function namesOf(comparisons: readonly Comparison[]): string {
 
 function orderAdvice({ backward, forward }: Comparison): string[] {
   if (backward.canRead && forward.canRead) return []
-  if (backward.canRead) return ['Update all consumers before any producer, or else they fail.']
+  if (backward.canRead)
+    return ['Update all consumers before any producer, or else they fail or misread records.']
   if (!forward.canRead)
-    return ['The level allows it, but consumers fail in either order of updates.']
+    return [
+      'The level allows it, but consumers fail or misread records in either order of updates.',
+    ]
   return [
     'Update all producers first, and let the consumers finish the old records before their update.',
   ]

@@ -44,11 +44,7 @@ export function checkGenerate(
   if (keys !== undefined && topic.keyField === undefined) {
     throw invalidKey(`${at}.keys`, 'requires keyField in the topic')
   }
-  if (
-    topic.keySchema !== undefined &&
-    topic.keyField === undefined &&
-    template !== 'recordTemplate'
-  ) {
+  if (topic.keySchema && topic.keyField === undefined && template !== 'recordTemplate') {
     throw invalidKey(`${topicAt}.keySchema`, 'requires keyField for generated records')
   }
   if (randomSeed !== undefined) requireRange(`${at}.randomSeed`, randomSeed, 0, MAX_RANDOM_SEED)

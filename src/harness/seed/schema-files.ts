@@ -8,12 +8,24 @@ import {
   type SchemaSeed,
   type SubjectSeed,
   type SubjectSeeds,
+  schemaContent,
   schemaPathOf,
 } from './schema-seed.js'
 import { directoryOf, pathIn, type SeedStorage } from './seed-storage.js'
 
 const MAX_SCHEMA_MIB = 32
 const ABSOLUTE_URI = /^(\/|[a-z][a-z\d+.-]*:)/i
+
+/** Some projects write a relative path as `file://address.json`. */
+const relativeName = (name: string): string => name.replace(/^file:(\/\/)?(?!\/)/, '')
+
+/** A registered schema has no file name, so its references to itself must be fragments. */
+function withoutOwnName(schema: string, name: string): string {
+  if (schema.includes('"$id"')) return schema
+  return schema.replace(/("\$ref"\s*:\s*")([^"#]*)#?/g, (all, start: string, file: string) =>
+    file === name ? `${start}#` : all,
+  )
+}
 
 /**
  * Replaces the paths in a seed's subjects with the files' text. Each imported file becomes a reference
@@ -62,18 +74,18 @@ export class SchemaFiles {
    * Finds the imports of one file that the caller has read.
    *
    * @param provided the imports that need no file
-   * @returns its references, and the subjects of all imported files
+   * @returns its text and references, and the subjects of all imported files
    * @throws TypeError that names the file
    */
   async resolveFile(
     file: string,
     { schema, schemaType }: Pick<SchemaContent, 'schema' | 'schemaType'>,
     provided: readonly string[],
-  ): Promise<{ references: readonly SchemaReference[]; subjects: SubjectSeeds }> {
+  ): Promise<{ content: SchemaContent; subjects: SubjectSeeds }> {
     const path = pathIn(this.directory, file)
     this.#texts.set(path, schema)
-    const { references = [] } = await this.#load(path, { schemaType }, [], provided)
-    return { references, subjects: Object.fromEntries(this.#resolved) }
+    const content = schemaContent(await this.#load(path, { schemaType }, [], provided))
+    return { content, subjects: Object.fromEntries(this.#resolved) }
   }
 
   /** Adds the schema's file to a problem with a subject, or with one of its versions. */
@@ -117,16 +129,17 @@ export class SchemaFiles {
     importers: readonly string[],
     provided: readonly string[] = [],
   ): Promise<SchemaSeed> {
-    const schema = this.#text(path)
+    let schema = this.#text(path)
     if (schema === undefined) throw new TypeError(`${path}: no such file`)
     const schemaType = given.schemaType ?? schemaTypeOfFile(path, schema)!
     if (given.references !== undefined) return { ...given, schema, schemaType }
     const references: SchemaReference[] = []
     for (const name of await importsOf(schemaType, schema)) {
       if (provided.includes(name)) continue
-      if (schemaType === 'JSON' && ABSOLUTE_URI.test(name)) continue
+      if (schemaType === 'JSON' && ABSOLUTE_URI.test(relativeName(name))) continue
       // The registry reports a name that nothing defines.
       const found = this.#find(schemaType, name, path)
+      if (found === path && schemaType === 'JSON') schema = withoutOwnName(schema, name)
       if (found === undefined || found === path) continue
       const subject = await this.#import(found, name, schemaType, [...importers, path])
       // One Avro file can define several types, which must not be defined twice.
@@ -154,7 +167,7 @@ export class SchemaFiles {
       return owner
     }
     const version = await this.#load(path, { schemaType }, importers)
-    const subject = this.#unusedSubject(name.replace(/^(\.\.?\/)+/, ''))
+    const subject = this.#unusedSubject(relativeName(name).replace(/^(\.\.?\/)+/, ''))
     this.#owners.set(path, subject)
     this.#imported.set(subject, path)
     // The seed may list the subject only to set its compatibility level.
@@ -175,7 +188,7 @@ export class SchemaFiles {
   #find(type: SchemaType, name: string, importer: string): string | undefined {
     if (type === 'AVRO') return this.#findAvroType(name, importer)
     const roots = type === 'JSON' ? [directoryOf(importer)] : this.#protobufRoots(importer)
-    const paths = roots.map((root) => pathIn(root, name))
+    const paths = roots.map((root) => pathIn(root, relativeName(name)))
     const found = paths.find((path) => this.#text(path) !== undefined)
     // A JSON reference can also name an `$id` inside the schema.
     if (found !== undefined || type === 'JSON') return found

@@ -85,7 +85,7 @@ const TOPIC_FIELDS = [
 export function checkSeed(value: unknown): Seed {
   const seed = objectAt('the seed', value, ['topics', 'groups', 'shareGroups', 'schemas'])
   for (const [name, topic] of Object.entries(objectAt('topics', seed.topics ?? {}))) {
-    if (topic !== null) checkTopic(`topics.${name}`, topic)
+    if (topic !== null) checkTopic(`topics.${name}`, withOwnSubject(topic, name, seed.schemas))
   }
   for (const [groupId, group] of Object.entries(objectAt('groups', seed.groups ?? {}))) {
     checkGroup(`groups.${groupId}`, group)
@@ -180,4 +180,12 @@ function checkText(at: string, name: string, text: unknown): void {
   if (text === undefined || typeof text === 'string' || (isSubject && text === null)) return
   if (name === 'columns' || name === 'startLine') return
   throw invalidKey(`${at}.${name}`, `must be ${isSubject ? 'a subject name' : 'a string'}`)
+}
+
+/** A generator needs a schema or a template, and the topic's own subject in the seed is such a schema. */
+function withOwnSubject(topic: unknown, name: string, schemas: unknown): unknown {
+  const valueSchema = `${name}-value`
+  const isImplied =
+    Object.hasOwn(Object(topic), 'generate') && Object.hasOwn(Object(schemas), valueSchema)
+  return isImplied ? { valueSchema, ...(topic as object) } : topic
 }

@@ -20,6 +20,7 @@ interface Column {
   readonly field: string
   readonly isNullable: boolean
   readonly isText: boolean
+  readonly isEnum: boolean
   readonly isNumeric: boolean
   /** Avro's logical type, if the field accepts only dates or timestamps. */
   readonly dateType: string | undefined
@@ -40,7 +41,7 @@ export class RowConverter {
     for (const [name, text] of cells) {
       const column = this.#columns.get(name)!
       if (text === '' && column.isNullable) row.set(column.field, null)
-      else if (column.isText) row.set(column.field, text)
+      else if (column.isText || (column.isEnum && text !== '')) row.set(column.field, text)
       else if (text !== '') row.set(column.field, this.#typed(at, column, text.trim()))
     }
     return printJson(row)
@@ -82,6 +83,7 @@ function columnOf(field: string, fields: SchemaFields): Column {
     field,
     isNullable: all.includes('null'),
     isText: all.length === 0 || all.includes('string'),
+    isEnum: all.includes('enum'),
     isNumeric: types.length > 0 && types.every((type) => NUMERIC_TYPES.includes(type)),
     dateType: types.every((type) => /^date$|timestamp/.test(type)) ? types[0] : undefined,
   }

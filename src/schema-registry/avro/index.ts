@@ -86,13 +86,13 @@ export const avro = {
     return isNamed(schema) ? schema.name.full : undefined
   },
 
-  /** Returns the types that each field of a record accepts. All types written as text are `string`. */
+  /** Returns the types that each field of a record accepts. Bytes are written as text, and so are `string`. */
   fieldTypes(source: Source): Map<string, string[]> {
     const typesOf = (schema: Schema): string[] => {
       if (schema.type === 'union') return schema.branches.flatMap(typesOf)
       const logical = logicalTypeOf(schema)
       if (logical !== undefined && /^(decimal|date)$|time/.test(logical)) return [logical]
-      return [['enum', 'bytes', 'fixed'].includes(schema.type) ? 'string' : schema.type]
+      return [['bytes', 'fixed'].includes(schema.type) ? 'string' : schema.type]
     }
     const root = parseOnce(source)
     return new Map(

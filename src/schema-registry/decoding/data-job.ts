@@ -89,8 +89,13 @@ const DECODERS: Readonly<Record<SchemaType, (work: DataWork) => Promise<Decoder>
   },
   PROTOBUF: async () => {
     const { protobuf } = await import('../protobuf/index.js')
-    const decodeAs = (work: DataWork, path: readonly number[], bytes: Buffer): DecodedJson => {
-      const text = printed(protobuf.decode(work.source, path, bytes), work)
+    const decodeAs = (
+      work: DataWork,
+      path: readonly number[],
+      bytes: Buffer,
+      isLenient = false,
+    ): DecodedJson => {
+      const text = printed(protobuf.decode(work.source, path, bytes, isLenient), work)
       if (path.length <= 1 && !path[0]) return text
       return { ...text, message: protobuf.messageName(work.source, path) }
     }
@@ -99,7 +104,9 @@ const DECODERS: Readonly<Record<SchemaType, (work: DataWork) => Promise<Decoder>
       resolve: (work, data, { source, message }) => {
         const [path, bytes] = protobuf.split(work.source, data)
         const name = message ?? protobuf.localName(work.source, path)
-        return decodeAs({ ...work, source }, protobuf.indexesOf(source, name), bytes)
+        // Without the writer's schema, a value of another type suggests the wrong file.
+        const isLenient = source !== work.source
+        return decodeAs({ ...work, source }, protobuf.indexesOf(source, name), bytes, isLenient)
       },
     }
   },

@@ -55,7 +55,7 @@ class Explanation {
   }
 
   of({ type, path }: Problem): Finding {
-    const place = this.#placeOf(path)
+    const place = this.#placeOf(path, !type.startsWith('ADDITIONAL_'))
     const { reader, writer } = this.#ages
     const subject = subjectOf(place)
     if (isRequirement(type)) {
@@ -72,13 +72,20 @@ class Explanation {
     }
     const keyword = place.keyword ?? keywordOf(type, place)
     const [read, written] = [place.reader, place.writer].map((each) => ruleText(each, keyword))
-    const rules =
-      read === written ? '' : `: it has ${read}, and the ${writer} schema has ${written}`
-    const cause = `${subject} can have values in ${writer} records that the ${reader} schema rejects${rules}.`
-    const old = this.isReaderNew ? written : read
-    const undo = read === written ? `Undo the change in its "${keyword}"` : `Keep ${old}`
-    const alternative = this.isReaderNew ? 'add a new field' : 'update all consumers first'
-    return { fails: true, cause, remedy: `${undo}, or ${alternative}.` }
+    const [old, edited] = this.isReaderNew ? [written, read] : [read, written]
+    const change =
+      old === edited
+        ? `has a change inside its "${keyword}"`
+        : `has ${old} in the old schema, and ${edited} in the new one`
+    const cause = `${subject} ${change}, so the ${reader} schema rejects some ${writer} records.`
+    const undo = old === edited ? 'Undo that change' : `Keep ${old}`
+    // The order of the updates helps only if the new schema accepts more than the old one.
+    const isWider = !this.isReaderNew && !type.endsWith('_CHANGED')
+    return {
+      fails: true,
+      cause,
+      remedy: `${undo}${isWider ? ', or update all consumers first' : ''}.`,
+    }
   }
 
   ofDefault({ path }: Problem): Finding {
@@ -112,8 +119,12 @@ class Explanation {
     }
   }
 
-  /** Follows a JSON Pointer through both schemas. */
-  #placeOf(pointer: string): Place {
+  /**
+   * Follows a JSON Pointer through both schemas.
+   *
+   * @param isInside whether a pointer that ends at `additionalProperties` or the like means that schema
+   */
+  #placeOf(pointer: string, isInside = true): Place {
     const steps = pointer.split('/').slice(1).map(unescapeName)
     let schemas: (Schema | undefined)[] = [this.schemas.reader, this.schemas.writer].map(targetOf)
     let field = ''
@@ -132,7 +143,7 @@ class Explanation {
         const index = Number(steps.shift())
         if (/items$/i.test(word)) field += `[${index}]`
         enter((each) => each.list(word)[index])
-      } else if (steps.length > 0 || word === 'items') {
+      } else if (steps.length > 0 || (isInside && /^(items|additional\w+)$/.test(word))) {
         if (word === 'items' || word === 'additionalProperties') field += '[]'
         enter((each) => each.part(word))
       } else {

@@ -51,11 +51,16 @@ export const protobuf = {
    * Decodes a record without the prefix that Confluent serializers add.
    *
    * @param indexes the message indexes from that prefix
+   * @param isLenient whether a value of another type is an unknown field, as it is for a consumer
    * @throws Error if the bytes are malformed
    */
-  decode(source: Source, indexes: readonly number[], bytes: Buffer): Json {
+  decode(source: Source, indexes: readonly number[], bytes: Buffer, isLenient = false): Json {
     const schema = load(source)
-    return decodeRecord(schema.registry, messageAt(schema, indexes), new WireReader(bytes))
+    return decodeRecord(
+      { registry: schema.registry, isLenient },
+      messageAt(schema, indexes),
+      new WireReader(bytes),
+    )
   },
 
   /** Returns the message indexes of a payload, and the bytes of its message; see `splitPayload`. */
@@ -75,8 +80,8 @@ export const protobuf = {
 
   /** Decodes only the first message of the schema. Returns undefined if it has no such field. */
   rangeDecoder(source: Source, fieldName?: string): RangeDecoder | undefined {
-    const { file, registry } = load(source)
-    const [desc] = file.messages
+    const schema = load(source)
+    const [desc] = schema.file.messages
     if (desc === undefined || hasCustomJsonRepresentation(desc)) return undefined
     const name = aliasesOf(desc).get(fieldName ?? '') ?? fieldName
     const field = desc.fields.find((each) => each.name === name)
@@ -84,7 +89,7 @@ export const protobuf = {
     return (bytes, start, end) => {
       if (start === end || bytes[start] !== 0) return undefined
       const reader = new WireReader(bytes, start + 1, end)
-      return field ? decodeField(registry, field, reader) : decodeRecord(registry, desc, reader)
+      return field ? decodeField(schema, field, reader) : decodeRecord(schema, desc, reader)
     }
   },
 

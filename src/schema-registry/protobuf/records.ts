@@ -2,7 +2,6 @@ import {
   type DescField,
   type DescMessage,
   fromBinary,
-  type Registry,
   ScalarType,
   toJson,
 } from '@bufbuild/protobuf'
@@ -22,7 +21,7 @@ import {
   TypedScalar,
 } from '../decoding/typed-json.js'
 import { ANY, packedType, UNKNOWN_FIELDS } from './json-mapping.js'
-import { checkWireFormat, type Field, fieldOf, wireTypeOf } from './wire-check.js'
+import { checkWireFormat, type Field, fieldOf, type Reading, wireTypeOf } from './wire-check.js'
 import { WireReader } from './wire-reader.js'
 import { readScalar, zeroReader } from './wire-scalars.js'
 
@@ -40,26 +39,26 @@ const LONG_TYPES: readonly unknown[] = [ScalarType.INT64, ScalarType.UINT64]
  *
  * @throws Error if the bytes are malformed or exceed a limit
  */
-export function decodeRecord(registry: Registry, desc: DescMessage, reader: WireReader): Json {
-  return checkedDecoder(registry, desc, reader).message(desc, reader)
+export function decodeRecord(reading: Reading, desc: DescMessage, reader: WireReader): Json {
+  return checkedDecoder(reading, desc, reader).message(desc, reader)
 }
 
 /** Like {@link decodeRecord}, but only checks the other fields. @returns undefined if the field is not shown */
 export function decodeField(
-  registry: Registry,
+  reading: Reading,
   field: DescField,
   reader: WireReader,
 ): Json | undefined {
-  const decoder = checkedDecoder(registry, field.parent, reader)
+  const decoder = checkedDecoder(reading, field.parent, reader)
   return decoder.field(field, decoder.collect(field.parent, reader, field).values)
 }
 
-function checkedDecoder(registry: Registry, desc: DescMessage, reader: WireReader): RecordDecoder {
+function checkedDecoder(reading: Reading, desc: DescMessage, reader: WireReader): RecordDecoder {
   const { position, end } = reader
   if (end - position > BYTES_MAX) throw new Error(`the record has more than ${BYTES_MAX} bytes`)
-  checkWireFormat(registry, desc, reader)
+  checkWireFormat(reading, desc, reader)
   reader.position = position
-  return new RecordDecoder(registry)
+  return new RecordDecoder(reading)
 }
 
 /** The occurrences of a field: its last scalar, its items, its entries, or the parts of its message. */
@@ -76,7 +75,7 @@ class RecordDecoder {
   #values = 0
   #anyDepth = 0
 
-  constructor(private readonly registry: Registry) {}
+  constructor(private readonly reading: Reading) {}
 
   message(desc: DescMessage, reader: WireReader): Json {
     if (!hasCustomJsonRepresentation(desc)) return this.#fields(desc, reader)
@@ -119,7 +118,7 @@ class RecordDecoder {
         reader.skip()
         continue
       }
-      const field = fieldOf(this.registry, desc, reader.number)
+      const field = fieldOf(this.reading, desc, reader)
       if (field !== undefined) {
         this.#add(field, reader, fields.values)
         continue
@@ -215,12 +214,12 @@ class RecordDecoder {
   /** Returns undefined if the type is unknown or the content is not a value of it. */
   #unpack(bytes: Buffer): Json | undefined {
     const { typeUrl, value } = fromBinary(AnySchema, bytes)
-    const type = typeUrl.includes('/') && packedType(this.registry, typeUrl)
+    const type = typeUrl.includes('/') && packedType(this.reading.registry, typeUrl)
     if (!type || this.#anyDepth >= ANY_DEPTH_MAX) return undefined
     this.#anyDepth++
     try {
       const packed = Buffer.from(value.buffer, value.byteOffset, value.length)
-      checkWireFormat(this.registry, type, new WireReader(packed))
+      checkWireFormat(this.reading, type, new WireReader(packed))
       const content = this.message(type, new WireReader(packed))
       const members = hasCustomJsonRepresentation(type)
         ? new Map([['value', content]])

@@ -27,14 +27,36 @@ export type Field = DescField | DescExtension
 
 const fieldsByNumber = new WeakMap<DescMessage, ReadonlyMap<number, Field>>()
 
-/** Finds a field or an extension of a message. */
-export function fieldOf(registry: Registry, desc: DescMessage, number: number): Field | undefined {
+/** The types that a message can use, and how it treats a value that its field cannot hold. */
+export interface Reading {
+  readonly registry: Registry
+  /** Whether such a value is an unknown field, as it is for a consumer. Otherwise it is an error. */
+  readonly isLenient?: boolean
+}
+
+/** Finds the field or the extension of the reader's last tag. */
+export function fieldOf(
+  { registry, isLenient }: Reading,
+  desc: DescMessage,
+  reader: WireReader,
+): Field | undefined {
   let fields = fieldsByNumber.get(desc)
   if (fields === undefined) {
     fields = new Map(desc.fields.map((each) => [each.number, each]))
     fieldsByNumber.set(desc, fields)
   }
-  return fields.get(number) ?? registry.getExtensionFor(desc, number)
+  const field = fields.get(reader.number) ?? registry.getExtensionFor(desc, reader.number)
+  return isLenient && field && !canHold(field, reader) ? undefined : field
+}
+
+function canHold(field: Field, { wireType, bytes, position, end }: WireReader): boolean {
+  if (field.fieldKind === 'map') return wireType === WireType.LengthDelimited
+  if (field.message !== undefined)
+    return wireType === (field.delimitedEncoding ? WireType.StartGroup : WireType.LengthDelimited)
+  if (field.fieldKind === 'list' && wireType === WireType.LengthDelimited) return true
+  if (wireType !== wireTypeOf(field.enum ?? field.scalar!)) return false
+  if (field.enum === undefined || field.enum.open) return true
+  return field.enum.value[new WireReader(bytes, position, end).int32()] !== undefined
 }
 
 export const wireTypeOf = (type: ScalarType | DescEnum): WireType =>
@@ -46,21 +68,21 @@ export const wireTypeOf = (type: ScalarType | DescEnum): WireType =>
  *
  * @throws Error
  */
-export function checkWireFormat(registry: Registry, root: DescMessage, reader: WireReader): void {
-  new WireCheck(registry).message(root, reader, undefined)
+export function checkWireFormat(reading: Reading, root: DescMessage, reader: WireReader): void {
+  new WireCheck(reading).message(root, reader, undefined)
 }
 
 /** Like {@link checkWireFormat}, but also checks required fields. It builds no values, so it has no size limit. */
 export function validateMessage(registry: Registry, root: DescMessage, bytes: Buffer): void {
   const required = new RequiredFields(root)
-  new WireCheck(registry).message(root, new WireReader(bytes), required)
+  new WireCheck({ registry }).message(root, new WireReader(bytes), required)
   required.check()
 }
 
 class WireCheck {
   #depth = 0
 
-  constructor(private readonly registry: Registry) {}
+  constructor(private readonly reading: Reading) {}
 
   /** @param group the field number, if an end-group tag ends the message */
   message(
@@ -75,7 +97,7 @@ class WireCheck {
         if (number === group) return
         throw new Error(`${desc} has an unmatched end-group tag`)
       }
-      const field = this.#fieldOf(desc, number)
+      const field = this.#fieldOf(desc, reader)
       required?.add(number)
       if (field === undefined) reader.skip()
       else if (field.fieldKind !== 'map') this.#value(field, reader, wireType, required)
@@ -87,11 +109,11 @@ class WireCheck {
     if (group !== undefined) throw new Error(`${desc} has no end-group tag`)
   }
 
-  #fieldOf(desc: DescMessage, number: number): Field | undefined {
-    const field = fieldOf(this.registry, desc, number)
+  #fieldOf(desc: DescMessage, reader: WireReader): Field | undefined {
+    const field = fieldOf(this.reading, desc, reader)
     // The JSON form of a well-known type cannot hold unknown fields.
     if (!field && hasCustomJsonRepresentation(desc))
-      throw new Error(`${desc} has no field ${number}`)
+      throw new Error(`${desc} has no field ${reader.number}`)
     return field
   }
 

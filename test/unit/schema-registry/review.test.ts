@@ -58,7 +58,7 @@ function testChanges<S>(
       for (const [i, [reading, reader, writer]] of directions.entries()) {
         const answer = answerOf(reading)
         t.match(answer, expected[i]!, `${reader} reads ${writer}`)
-        const isSilent = /wrong|appears in another/.test(answer) && !reading.canRead
+        const isSilent = /wrong|lost/.test(answer) && !reading.canRead
         if (!isSilent)
           t.equal(await readsAll(reader, writer), reading.canRead, `samples: ${answer}`)
       }
@@ -162,8 +162,14 @@ const TEXT = { type: 'string' }
 testChanges<object>(
   'JSON',
   JSON.stringify,
-  ['{}', '{"a":"x"}', '{"a":"xyz"}', '{"a":1}', '{"a":[{"n":1.5}]}'],
+  ['{}', '{"a":"x"}', '{"a":"xyz"}', '{"a":1}', '{"a":{"n":1}}', '{"a":[{"n":1.5}]}'],
   [
+    [
+      closed({ a: { type: 'object', additionalProperties: TEXT } }),
+      closed({ a: { type: 'object', additionalProperties: { type: ['string', 'integer'] } } }),
+      YES,
+      /^no The field a\[\] has "type": "string" in the old schema/,
+    ],
     [
       closed({}),
       closed({ a: TEXT }),
@@ -185,13 +191,13 @@ testChanges<object>(
     [
       closed({ a: TEXT }),
       closed({ a: { type: 'integer' } }),
-      /^no .*it has "type": "integer", and the old schema has "type": "string"/,
+      /^no .*has "type": "string" in the old schema, and "type": "integer" in the new/,
       /^no/,
     ],
     [
       closed({ a: TEXT }),
       closed({ a: { ...TEXT, maxLength: 2 } }),
-      /^no .*"maxLength": 2, and the old schema has no "maxLength"/,
+      /^no .*no "maxLength" in the old schema, and "maxLength": 2 in the new/,
       YES,
     ],
     [

@@ -6,7 +6,7 @@ import type {
   SchemaReference,
   SubjectSchema,
 } from '../../../schema-registry/model.js'
-import { unlessAbsent } from '../../../schema-registry/registry-error.js'
+import { RegistryError, unlessAbsent } from '../../../schema-registry/registry-error.js'
 import {
   incompatibleError,
   registerReviewed,
@@ -75,7 +75,16 @@ class FileRegistration {
     const content = await this.withVersions(given, proposed)
     const isSame = earlier !== undefined || isGlobalName(given, reference.name)
     const subject = isSame ? proposed : await this.#ownSubject(proposed, content)
-    const schema = await this.register(subject, content, `the import ${reference.name}`, false)
+    const schema = await this.register(
+      subject,
+      content,
+      `the import ${reference.name}`,
+      false,
+    ).catch((error: unknown) => {
+      if (error instanceof RegistryError && error.status === 422)
+        error.message = `the import ${reference.name}: ${error.message}`
+      throw error
+    })
     this.imported.set(reference.subject, schema)
     return schema
   }

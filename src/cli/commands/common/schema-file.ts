@@ -64,12 +64,12 @@ export async function loadSchemaFile(
     if (complete) return complete
     const files = new SchemaFiles({}, '', diskStorage, protoPaths.map(absolutePath))
     const found = await files.resolveFile(absolutePath(file), given, resolved)
-    resolved.push(...found.references.map(({ name }) => name))
+    resolved.push(...found.content.references.map(({ name }) => name))
     const imports = Object.entries(found.subjects).map(
       ([name, { versions }]) => [name, schemaContent(versions![0]!)] as const,
     )
-    const references = [...given.references, ...found.references]
-    return await assemble({ ...given, references }, new Map(imports))
+    const references = [...given.references, ...found.content.references]
+    return await assemble({ ...found.content, references }, new Map(imports))
   } catch (error) {
     const { message } = error as Error
     const named = message.startsWith(absolutePath(file)) ? message : `${file}: ${message}`

@@ -150,3 +150,16 @@ t.test('a seed with an incompatible history registers nothing', async (t) => {
   )
   t.equal((await samsa(broker, 'schemas', '--json')).out, '{"subjects":[]}')
 })
+
+t.test('a JSON Schema can name itself by its file, and another one with file://', async (t) => {
+  await using broker = await startBroker()
+  const id = { $ref: 'file://order.json#/definitions/Id' }
+  file('own/order.json', { properties: { id }, definitions: { Id: { type: 'string' } } })
+  const batch = file('own/batch.json', { type: 'array', items: { $ref: 'file://order.json' } })
+  t.match(
+    (await samsa(broker, 'schemas', 'register', 'b-value', batch)).out,
+    /registered order.json/,
+  )
+  await samsa(broker, 'produce', 'b', '[{"id":"a"}]')
+  await t.rejects(samsa(broker, 'produce', 'b', '[{"id":1}]'), /string/)
+})

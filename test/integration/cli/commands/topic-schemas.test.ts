@@ -236,3 +236,32 @@ t.test('long topics give the same results as records that are decoded one by one
     t.notMatch((await shownValues(broker, topic)).join(), /"n":5950/)
   }
 })
+
+t.test('a Protobuf consumer takes a value of another wire type for an unknown field', async (t) => {
+  const proto = (type: string) =>
+    `syntax = "proto3"; message M { string name = 1; ${type} value = 2; }`
+  const versions = [{ schema: proto('int64'), schemaType: 'PROTOBUF' as const }]
+  const topics = { w: { records: [{ value: { name: 'a', value: 5 } }] } }
+  await using broker = await startBroker({ seed: { schemas: { 'w-value': { versions } }, topics } })
+  const reader = ['--value-schema', file('w.proto', proto('sfixed64')), '--filter', 'value=0']
+  t.strictSame(await shownValues(broker, 'w', ...reader), [
+    '{"name":"a","value":0,"@unknown":"EAU="}',
+  ])
+})
+
+t.test(
+  "a seed generates from the topic's subject, and an empty cell is an enum's default",
+  async (t) => {
+    const state = {
+      type: { type: 'enum', name: 'E', symbols: ['A', 'UNKNOWN'] },
+      default: 'UNKNOWN',
+    }
+    const subject = { versions: [{ schema: record('R', { n: 'int', state }) }] }
+    const seed = { schemas: { 'g-value': subject }, topics: { g: { generate: { count: 2 } } } }
+    await using broker = await startBroker({ seed })
+    await samsa(broker, 'import', 'g', file('e.csv', 'n,state\n1,\n'))
+    const values = await shownValues(broker, 'g')
+    t.equal(values.length, 3)
+    t.equal(values[2], '{"n":1,"state":"UNKNOWN"}')
+  },
+)
