@@ -100,6 +100,8 @@ The commands for any Kafka cluster, including \`samsa clone\`, are tested agains
 | Azure Event Hubs | samsa with about the API versions of Kafka 1.0, which clients report for it | The log end offset is unknown. A new topic needs \`--partitions\` and \`--replicas\`. samsa cannot change configs. |
 | Amazon MSK IAM | samsa's own IAM listener | Credentials come only from environment variables. |
 | OAuth client credentials | A local token endpoint | |
+| Karapace's schema registry | The real system (June 2026) | |
+| Redpanda's schema registry | A proxy with only the routes of release 24.3 | |
 
 ## Other tools
 

@@ -36,7 +36,8 @@ export const EXCLUSIONS: Readonly<Record<string, readonly string[]>> = {
       GET /reference/messages/{name}, GET /reference/errors`),
   ],
   'It handles one record, request, schema, user, ACL, member or transaction.': [
-    ...commands(`schemas versions, schemas show, schemas check, schemas delete, users create,
+    ...commands(`schemas versions, schemas show, schemas check, schemas delete, schemas level, schemas set-level,
+      users create,
       users delete, acls create, acls delete, transactions fence, transactions abort, faults evict`),
     ...api('Faults', 'fenceProducer, evict'),
     ...api('Acls', 'add, remove'),
@@ -52,6 +53,7 @@ export const EXCLUSIONS: Readonly<Record<string, readonly string[]>> = {
   ],
   'It grows with users, requests or an uploaded capture, which this benchmark does not vary.': [
     ...commands('users, wait request, acls needed'),
+    ...pages('GET /capture-files/{file}'),
     ...api('Acls', 'needed'),
     ...api('Users', 'names'),
     ...api('RunningBrokers', 'waitForRequest'),

@@ -94,6 +94,9 @@ export async function readSeed(
     const { readClone } = await import('./clone/clone-seed.js')
     return withFiles(await readClone(path, storage), '', storage)
   }
+  const directory = directoryOf(path)
+  if (isCloneFile(path, storage))
+    throw new TypeError(`${path} is a part of a clone: specify its directory, ${directory || '.'}`)
   if (!suffixOf(path) && storage.open(path) === undefined)
     throw new TypeError(`${path}: no such file or directory`)
   const format = seedFormatOf(path)
@@ -104,7 +107,14 @@ export async function readSeed(
     topic,
     storage.limits,
   )
-  return withFiles(parsed, directoryOf(path), storage)
+  return withFiles(parsed, directory, storage)
+}
+
+/** Reads the start of the description, because a seed can also have the name `clone.json`. */
+function isCloneFile(path: string, storage: SeedStorage): boolean {
+  if (!/(^|[/\\])clone\.json$|\.log$/.test(path)) return false
+  const description = storage.read(`${directoryOf(path)}clone.json`, MAX_MIB.json)
+  return description?.subarray(0, 100).includes('"samsa-clone"') ?? false
 }
 
 /** Tests whether a seed names data files or schema files. */

@@ -16,16 +16,26 @@ import { compress } from './compression.js'
 import { type RecordSpan, recordsOf } from './record.js'
 
 /**
- * Returns a copy of a batch without its records from `endOffset` on. The other records keep their bytes.
+ * Returns a copy of a batch with only the records from `startOffset` to before `endOffset`. They keep their bytes, and the
+ * batch its base offset, as after compaction.
  *
  * @throws KafkaError if the batch is corrupt
  */
-export function truncatedBatch(buffer: Buffer, at: number, endOffset: number): Buffer {
+export function truncatedBatch(
+  buffer: Buffer,
+  at: number,
+  startOffset: number,
+  endOffset: number,
+): Buffer {
   let kept: Buffer = Buffer.alloc(0)
-  let [count, maxTimestamp] = [0, NO_TIMESTAMP]
+  let [start, count, maxTimestamp] = [0, 0, NO_TIMESTAMP]
   const skip = ({ bytes, end, offset, timestamp }: RecordSpan): boolean => {
     if (offset >= endOffset) return false
-    kept = bytes.subarray(0, end)
+    if (offset < startOffset) {
+      start = end
+      return true
+    }
+    kept = bytes.subarray(start, end)
     count++
     maxTimestamp = Math.max(maxTimestamp, timestamp)
     return true

@@ -6,6 +6,7 @@ import {
   writePrivateFile,
 } from '../../../env/disk/host-files.js'
 import { NodeDisk } from '../../../env/disk/node-disk.js'
+import { exitProcess } from '../../../env/process/signals.js'
 import {
   CLONE_FORMAT,
   CLONE_VERSION,
@@ -21,6 +22,7 @@ import type { CommandOutput } from '../../context/command.js'
 import { UsageError } from '../../parsing/usage.js'
 import { listOf } from '../../parsing/values.js'
 import { table } from '../../terminal/table.js'
+import { errorLine } from '../../terminal/terminal.js'
 import { type CopiedTopics, copyTopics, topicPattern } from '../init/copy-topics.js'
 import { BatchSource } from './batch-source.js'
 import { readGroups, withinTopics } from './clone-groups.js'
@@ -90,9 +92,7 @@ async function cloneFrom(
   const source = new BatchSource(brokers, settings.bytesPerSecond)
   const records = new RecordCopy(call, source, ranges, settings.maxBytes)
   await records.checkSize()
-  createNewPrivateDirectory(directory)
-  try {
-    writePrivateFile(`${directory}/.gitignore`, GITIGNORE)
+  return inNewDirectory(call, directory, async () => {
     const copied = await records.copyTo(directory)
     const description: CloneDescription = {
       format: CLONE_FORMAT,
@@ -116,11 +116,36 @@ async function cloneFrom(
       `${JSON.stringify(description, null, 2)}\n`,
     )
     notes.push(...groups.flatMap((group) => describeOutsideOffsets(group, copied)))
+    if (copied.every(({ recordCount }) => recordCount === 0))
+      notes.push('the selected range has no records. Start earlier with --from or --last')
     for (const message of notes) call.notify(message)
     return output(directory, description, copied, notes)
+  })
+}
+
+/** Creates the clone's directory for a task, and deletes it if the task fails or is interrupted. */
+async function inNewDirectory<T>(
+  call: CloneCall,
+  directory: string,
+  task: () => Promise<T>,
+): Promise<T> {
+  createNewPrivateDirectory(directory)
+  const remove = (): void => new NodeDisk().remove(absolutePath(directory))
+  let isRunning = true
+  call.onStopSignal((exitCode) => {
+    if (!isRunning) return
+    remove()
+    call.printStderr(errorLine(`interrupted (${directory} was deleted)`))
+    exitProcess(exitCode)
+  })
+  try {
+    writePrivateFile(`${directory}/.gitignore`, GITIGNORE)
+    return await task()
   } catch (error) {
-    new NodeDisk().remove(absolutePath(directory))
+    remove()
     throw error
+  } finally {
+    isRunning = false
   }
 }
 
@@ -179,7 +204,7 @@ function output(
     counted(groups.length, 'group'),
     counted(subjects.length, 'subject'),
   ])
-  const start = samsaCommand('start', [], [shellOption('--seed', directory)])
+  const start = samsaCommand('start', [], ['--memory', shellOption('--seed', directory)])
   return {
     json: {
       directory,

@@ -27,7 +27,7 @@ export interface CopyListener {
 
 /** Copies a range of a partition to a file. */
 export class PartitionFile {
-  /** Including aborted records, and those of the first batch that precede the range. */
+  /** Including aborted records. */
   recordCount = 0
   readonly #transactions = new UnfinishedTransactions()
   #writer: FileWriter | undefined
@@ -64,7 +64,7 @@ export class PartitionFile {
 
   async #add({ records, aborted }: FetchedBatches): Promise<void> {
     const { range } = this
-    let end = 0
+    let [start, end] = [0, 0]
     let last: Buffer | undefined
     for (const at of batchesOf(records)) {
       if (this.#nextOffset >= range.to) break
@@ -75,19 +75,31 @@ export class PartitionFile {
       }
       this.#check(records, at)
       this.#transactions.add(records, at, aborted.has(records, at))
-      if (nextOffset(records, at) > range.to) {
-        last = truncatedBatch(records, at, range.to)
-        this.#count(last, 0)
+      const next = nextOffset(records, at)
+      if (next > range.to) {
+        last = this.#within(records, at, range.to)
         break
       }
-      this.#count(records, at)
-      this.#nextOffset = nextOffset(records, at)
+      this.#nextOffset = next
       end = at + batchSize(records, at)
+      if (baseOffset(records, at) >= range.from) this.#count(records, at)
+      else {
+        // Only the first batch can have records before the range.
+        await this.#write(this.#within(records, at, next))
+        start = end
+      }
     }
-    await this.#write(records.subarray(0, end))
+    await this.#write(records.subarray(start, end))
     if (last === undefined) return
     await this.#write(last)
     this.#nextOffset = range.to
+  }
+
+  /** Omits the records outside the range, because a clone can be shared. */
+  #within(records: Buffer, at: number, endOffset: number): Buffer {
+    const batch = truncatedBatch(records, at, this.range.from, endOffset)
+    this.#count(batch, 0)
+    return batch
   }
 
   #check(records: Buffer, at: number): void {

@@ -28,6 +28,7 @@ const MAX_FILE_MIB = 10
 const MAX_SHOWN_LENGTH = 120
 /** The input for an empty null marker, because an empty field is an unset option. */
 const EMPTY_TEXT = '""'
+const DEFAULT_CHOICES = { partitionByKey: false, subject: '', skipSchemas: false }
 
 const isLarge = (file: File): boolean => file.size > MAX_FILE_MIB * 2 ** 20
 const capitalized = (text: string): string => text[0]!.toUpperCase() + text.slice(1)
@@ -42,12 +43,11 @@ type Stage =
 export function Import({ topic, onClose }: { topic: string; onClose: () => void }) {
   const [file, setFile] = useState<File>()
   const [options, setOptions] = useState<RowOptions>({})
-  const [partitionByKey, setPartitionByKey] = useState(false)
-  const [subject, setSubject] = useState('')
+  const [choices, setChoices] = useState(DEFAULT_CHOICES)
+  const { partitionByKey, subject, skipSchemas } = choices
   const valueSubject = subject.trim() || undefined
-  const [skipSchemas, setSkipSchemas] = useState(false)
   const settings = { options, partitionByKey, valueSubject, skipSchemas }
-  const question = useQuestion([file, options, partitionByKey, subject, skipSchemas])
+  const question = useQuestion([file, options, choices])
   const [reached, setReached] = useState<{ question: object; stage: Stage }>()
   const stage: Stage =
     reached && (reached.question === question || reached.stage.name !== 'ready')
@@ -94,16 +94,7 @@ export function Import({ topic, onClose }: { topic: string; onClose: () => void 
         {stage.name === 'unclear' && (
           <Readings key={stage.result.problem} {...stage.result} onChoice={setOptions} />
         )}
-        <Checkbox
-          label="Partition by key"
-          checked={partitionByKey}
-          disabled={isDone}
-          onChecked={setPartitionByKey}
-        />
-        {!isDone && <SubjectField topic={topic} value={subject} onValue={setSubject} />}
-        {!isDone && (
-          <Checkbox label="Skip schemas" checked={skipSchemas} onChecked={setSkipSchemas} />
-        )}
+        {!isDone && <ChoiceFields topic={topic} choices={choices} onChange={setChoices} />}
         {!isDone && <Options options={options} onChange={setOptions} />}
         {!isDone && <ResumeField value={resume} onValue={setResume} />}
         {status && <div role="status">{status}</div>}
@@ -125,22 +116,32 @@ const FileField = ({ disabled, onFile }: { disabled: boolean; onFile: (file?: Fi
   </label>
 )
 
-const SubjectField = ({
-  topic,
-  value,
-  onValue,
-}: {
-  topic: string
-  value: string
-  onValue: (value: string) => void
-}) => (
-  <TextField
-    label="Value subject"
-    value={value}
-    suggestions={[`${topic}-value`]}
-    help={`Serializes the values with its latest schema (default: ${topic}-value, if it exists).`}
-    onValue={onValue}
-  />
+interface ChoiceFieldsProps {
+  readonly topic: string
+  readonly choices: typeof DEFAULT_CHOICES
+  readonly onChange: (choices: typeof DEFAULT_CHOICES) => void
+}
+
+const ChoiceFields = ({ topic, choices, onChange }: ChoiceFieldsProps) => (
+  <>
+    <Checkbox
+      label="Partition by key"
+      checked={choices.partitionByKey}
+      onChecked={(partitionByKey) => onChange({ ...choices, partitionByKey })}
+    />
+    <TextField
+      label="Value subject"
+      value={choices.subject}
+      suggestions={[`${topic}-value`]}
+      help={`Serializes the values with its latest schema (default: ${topic}-value, if it exists).`}
+      onValue={(subject) => onChange({ ...choices, subject })}
+    />
+    <Checkbox
+      label="Skip schemas"
+      checked={choices.skipSchemas}
+      onChecked={(skipSchemas) => onChange({ ...choices, skipSchemas })}
+    />
+  </>
 )
 
 const Options = ({

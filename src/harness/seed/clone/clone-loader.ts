@@ -1,4 +1,5 @@
 import type { Admin } from '../../../admin/admin.js'
+import type { Disk } from '../../../env/disk/disk.js'
 import type { LocalBrokers } from '../../../observe/local-broker.js'
 import {
   baseOffset,
@@ -24,7 +25,7 @@ import type { StoredClone } from './stored-clone.js'
 const PRODUCER_ID_SHIFT = 10 ** 15
 
 const EMPTY_BROKER =
-  'Load the clone into an empty broker, for example with samsa start --memory or samsa up --fresh'
+  'Load the clone into an empty broker without other seeds, for example with samsa start --memory --no-project'
 
 export interface CloneTarget {
   readonly running: LocalBrokers
@@ -78,6 +79,9 @@ export class CloneLoader {
   async load(filled: ReadonlySet<string>, groupIds: readonly string[]): Promise<void> {
     const { topics, groups, subjects } = this.clone.description
     const { running, admin, registry } = this.target
+    const { disk, config } = running.services
+    // Like the clone itself, its copy is only for its owner.
+    for (const directory of config.current.logDirs) makePrivate(disk, directory)
     if (subjects.length > 0) await registerCopies(await registry!(), subjects)
     const shifts = new Map(topics.map((topic) => [topic.name, this.#shiftsOf(topic)]))
     const copies = topics
@@ -147,6 +151,14 @@ export class CloneLoader {
       endOffset: cloned.endOffset + shift,
       slices: adapted(this.clone.slices(cloned), shift),
     }
+  }
+}
+
+function makePrivate(disk: Disk, directory: string): void {
+  try {
+    disk.makePrivate?.(directory)
+  } catch {
+    // Another user owns the directory, and has chosen its mode.
   }
 }
 

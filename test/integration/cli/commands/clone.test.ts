@@ -439,3 +439,22 @@ t.test('an incomplete or damaged clone is refused before the broker changes', as
     t.strictSame(broker.topics(), [])
   }
 })
+
+t.test('a clone has only the records of its range, and their copy is private', async (t) => {
+  await using source = await startBroker({
+    seed: { topics: { orders: { records: numbered(100) } } },
+  })
+  const { directory, topics } = await clone(t, source, '--topics', 'orders', '--last', '5')
+  t.equal(topics[0].records, 5)
+  t.notMatch(readFileSync(join(directory, 'orders-0.log'), 'latin1'), /v94/)
+  await t.rejects(startBroker({ seed: join(directory, 'clone.json') }), /specify its directory/)
+
+  const dataDir = join(temporaryDirectory(t), 'data')
+  await using copy = await startBroker({ seed: directory, directory: dataDir })
+  const offsets = (await copy.topic('orders').records()).map(({ offset }) => offset)
+  t.strictSame(offsets, [95, 96, 97, 98, 99])
+  if (!isWindows) t.equal(statSync(dataDir).mode & 0o077, 0)
+
+  const empty = await clone(t, source, '--topics', 'orders', '--from', '500')
+  t.match(empty.notes.join(), /range has no records/)
+})
