@@ -166,7 +166,7 @@ t.test('the range starts at the groups, and a compacted topic is whole', async (
   t.strictSame(await ranges('--last', '50'), [250, 300, 0])
   t.strictSame(await ranges('--last', '5'), [295, 300, 1], 'the offset is outside')
   t.strictSame(await ranges('--from', '1h ago'), [0, 300, 0])
-  t.strictSame(await ranges('--from', 'latest'), [300, 300, 1])
+  t.strictSame(await ranges('--from', 'latest'), [300, 300, 2], 'it is also empty')
 })
 
 t.test('a clone or a snapshot ends before an open transaction, and leaves none open', async (t) => {
@@ -374,7 +374,7 @@ t.test('a restart keeps a loaded clone, and a reset returns to it', async (t) =>
   await using fresh = await startBroker({ seed: STORED })
   for (const broker of [restarted, fresh]) {
     await checkStored(t, broker)
-    await broker.topic('shop.orders').produce({ partition: 0, value: 'later' })
+    await broker.topic('shop.orders').produce({ partition: 0, value: Buffer.from('later') })
     await broker.reset({ keepTopics: true })
     await checkStored(t, broker, rangeOf(broker, 'shop.orders')[0]![0]! - 2)
     await broker.reset()
