@@ -1,5 +1,5 @@
 import { toApiError } from '../../controller/api-error.js'
-import { ConfigResourceType } from '../../metadata/config/resource.js'
+import { ConfigResourceType, SAMSA_MARKER } from '../../metadata/config/resource.js'
 import type { MetadataImage } from '../../metadata/image.js'
 import { type Handler, handler, type RequestContext } from '../../network/handler.js'
 import { ErrorCode, errorText, KafkaError } from '../../protocol/errors.js'
@@ -61,8 +61,11 @@ export const describeConfigs = (services: DescribeConfigsServices): Handler => {
 function requireDescribeConfigs(
   authorizer: Authorizer,
   context: RequestContext,
-  { resourceType, resourceName }: Resource,
+  { resourceType, resourceName, configurationKeys }: Resource,
 ): void {
+  // Any user of the command may learn that this is samsa.
+  if (configurationKeys?.join() === SAMSA_MARKER && resourceType === ConfigResourceType.BROKER)
+    return
   const [type, name, code] = aclResourceOf(resourceType, resourceName)
   if (authorizer.isAllowed(context, AclOperation.DESCRIBE_CONFIGS, type, name)) return
   throw new KafkaError(code, errorText(code))

@@ -38,7 +38,9 @@ export function remoteRegistry(
 ): RemoteSchemas | undefined {
   const properties: ClientProperties = given ?? new Map()
   const listed = properties.get(URL_PROPERTY)?.split(',')[0]?.trim()
-  const own = listed ? new URL(registryUrl(listed, URL_PROPERTY)) : undefined
+  // Confluent's clients keep such a registry in their own memory.
+  const own =
+    listed && !listed.startsWith('mock://') ? new URL(registryUrl(listed, URL_PROPERTY)) : undefined
   const url = option === undefined ? own : new URL(registryUrl(option))
   if (url === undefined) return undefined
   // The login of one registry must not reach another.

@@ -3,7 +3,6 @@ import { readNamedFile } from '../../env/disk/host-files.js'
 import { silentLogger } from '../../env/logger.js'
 import { systemClocks } from '../../env/time/clock.js'
 import { ConfigResourceType, SAMSA_MARKER } from '../../metadata/config/resource.js'
-import { ErrorCode } from '../../protocol/errors.js'
 import { once } from '../../protocol/once.js'
 import {
   DescribeConfigsRequest,
@@ -83,14 +82,9 @@ async function requireSamsa(call: StoreCall): Promise<void> {
     .send(DescribeConfigsRequest, DescribeConfigsResponse, DESCRIBE_CONFIGS_VERSION, {
       resources: [resource],
     })
-  const { errorCode, configs } = results[0]!
-  if (configs.some(({ name }) => name === SAMSA_MARKER)) return
-  const fact =
-    errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED
-      ? `shows you neither a ${SCHEMAS_TOPIC} topic nor its broker configs`
-      : `is not samsa, and has no ${SCHEMAS_TOPIC} topic`
+  if (results[0]!.configs.some(({ name }) => name === SAMSA_MARKER)) return
   throw new Error(
-    `the cluster ${fact}, so its schema registry is unknown. Specify it with --schema-registry URL, or with schema.registry.url in --command-config`,
+    `the cluster is not samsa, and shows no ${SCHEMAS_TOPIC} topic, so its schema registry is unknown. Specify it with --schema-registry URL, or with schema.registry.url in --command-config`,
   )
 }
 

@@ -1,4 +1,5 @@
 import { registerWithId } from '../../record-io/schemas/schema-copy.js'
+import type { SchemaContent } from '../../schema-registry/model.js'
 import type { SchemaRegistry } from '../../schema-registry/registry.js'
 import { RegistryError, unlessAbsent } from '../../schema-registry/registry-error.js'
 import {
@@ -8,9 +9,10 @@ import {
   registerReviewed,
   reviewChange,
 } from '../../schema-registry/review.js'
+import { contextOf } from '../../schema-registry/state/subject-name.js'
 import { problemAt } from '../../util/key-path.js'
 import { PlannedSubjects } from './planned-subjects.js'
-import { type SubjectSeeds, schemaContent } from './schema-seed.js'
+import { type SubjectSeed, type SubjectSeeds, schemaContent } from './schema-seed.js'
 
 /** The registry has rejected a seed's schema. The message names its subject and version. */
 export class RejectedSchemaError extends RegistryError {}
@@ -22,20 +24,45 @@ export async function registerSubjects(
 ): Promise<void> {
   await checkHistories(registry, subjects)
   const store = { schemas: registry, formats: registry.formats }
-  for (const [subject, { compatibility, versions = [] }] of Object.entries(subjects)) {
+  for (const [subject, { compatibility, versions = [] }] of withIdsFirst(subjects)) {
     if (compatibility !== undefined) {
       await registry.updateConfig(subject, { compatibilityLevel: compatibility })
     }
     for (const [i, version] of versions.entries()) {
-      const { id } = version
-      const content = schemaContent(version)
-      await atVersion(subject, i, () =>
-        id === undefined
-          ? registerReviewed(store, subject, content)
-          : registerWithId(registry, subject, { ...version, ...content, id }),
-      )
+      await atVersion(subject, i, async () => {
+        const content = schemaContent(version)
+        const { id } = version
+        if (id === undefined || (await isTaken(registry, subject, id, content)))
+          await registerReviewed(store, subject, content)
+        else await registerWithId(registry, subject, { ...version, ...content, id })
+      })
     }
   }
+}
+
+/** Puts the subjects that specify their ids first, where their references allow it, so that no other takes those ids. */
+function withIdsFirst(subjects: SubjectSeeds): [string, SubjectSeed][] {
+  const early = new Set<string>()
+  for (const [name, { versions = [] }] of Object.entries(subjects)) {
+    const used = versions.flatMap(({ references = [] }) => references.map(({ subject }) => subject))
+    const isReady = used.every((each) => early.has(each) || !Object.hasOwn(subjects, each))
+    if (isReady && versions.some(({ id }) => id !== undefined)) early.add(name)
+  }
+  return Object.entries(subjects).sort(([a], [b]) => Number(early.has(b)) - Number(early.has(a)))
+}
+
+/** Tests whether another schema has an id, as after an edit of one of two subjects that shared it. */
+async function isTaken(
+  registry: SchemaRegistry,
+  subject: string,
+  id: number,
+  content: SchemaContent,
+): Promise<boolean> {
+  const holder = await unlessAbsent(registry.schemaById(id, { subject }))
+  if (holder === undefined || contextOf(holder.subject) !== contextOf(subject)) return false
+  return (
+    (await unlessAbsent(registry.lookUp(holder.subject, content, { deleted: true })))?.id !== id
+  )
 }
 
 /** Checks the versions of each new subject first. After a partial history, the corrected seed would be skipped. */

@@ -103,10 +103,13 @@ const DECODERS: Readonly<Record<SchemaType, (work: DataWork) => Promise<Decoder>
       decode: (work, data) => decodeAs(work, ...protobuf.split(work.source, data)),
       resolve: (work, data, { source, message }) => {
         const [path, bytes] = protobuf.split(work.source, data)
-        const name = message ?? protobuf.localName(work.source, path)
+        const indexes =
+          message === undefined
+            ? protobuf.counterpart(source, work.source, path)
+            : protobuf.indexesOf(source, message)
         // Without the writer's schema, a value of another type suggests the wrong file.
         const isLenient = source !== work.source
-        return decodeAs({ ...work, source }, protobuf.indexesOf(source, name), bytes, isLenient)
+        return decodeAs({ ...work, source }, indexes, bytes, isLenient)
       },
     }
   },

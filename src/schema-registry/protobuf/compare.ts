@@ -67,11 +67,18 @@ export class Comparison {
     this.#writer = writer
   }
 
-  /** @returns also the messages that it has compared */
-  run(): { differences: readonly LocatedDifference[]; pairs: readonly Pair[] } {
+  /**
+   * @param more further messages to compare
+   * @returns also the messages that it has compared
+   */
+  run(more: readonly Pair[] = []): {
+    differences: readonly LocatedDifference[]
+    pairs: readonly Pair[]
+  } {
     if (this.#reader.proto.package !== this.#writer.proto.package)
       this.#add('PACKAGE_CHANGED', '#/')
     this.#messages(this.#reader.messages, this.#writer.messages, '#')
+    for (const pair of more) this.#later(pair)
     for (const pair of this.#waiting) this.#pair(pair)
     return { differences: this.#found, pairs: this.#waiting }
   }

@@ -1,4 +1,4 @@
-import { type DescField, type DescFile, ScalarType } from '@bufbuild/protobuf'
+import { type DescField, type DescFile, type DescMessage, ScalarType } from '@bufbuild/protobuf'
 import { listText } from '../../util/format.js'
 import { agesOf, type Finding } from '../format.js'
 import { Comparison, isRequired, type LocatedDifference, localName, type Pair } from './compare.js'
@@ -15,13 +15,26 @@ const WIDER_TYPES: Partial<Record<ScalarType, readonly ScalarType[]>> = {
 
 /** Describes what happens to the messages of `writer` when `reader` reads them. */
 export function explainFiles(reader: DescFile, writer: DescFile, isReaderNew: boolean): Finding[] {
-  const { differences, pairs } = new Comparison(reader, writer).run()
+  const renamed = writer.messages.flatMap((message) => {
+    const other = renamedMessage(message, reader)
+    return other ? [{ reader: other, writer: message, path: '' }] : []
+  })
+  const { differences, pairs } = new Comparison(reader, writer).run(renamed)
   const explanation = new Explanation(isReaderNew, { reader, writer })
   const explained = new Set(differences.map((each) => each.reader))
   return [
     ...differences.map((each) => explanation.ofDifference(each)),
     ...pairs.flatMap((pair) => explanation.ofAllowedChanges(pair, explained)),
   ]
+}
+
+/** Returns the reader's new message in the position of one that it lacks. */
+function renamedMessage(message: DescMessage, reader: DescFile): DescMessage | undefined {
+  const written = message.file.messages
+  const other = reader.messages[written.indexOf(message)]
+  if (other === undefined || reader.messages.some(({ name }) => name === message.name))
+    return undefined
+  return written.some(({ name }) => name === other.name) ? undefined : other
 }
 
 const nameOf = (field: DescField): string => `${localName(field.parent)}.${field.name}`
@@ -52,6 +65,13 @@ class Explanation {
     if (reader?.kind === 'field') return this.#missingRequired(reader)
     const ages = this.#ages
     if (writer?.kind === 'message') {
+      const renamed = renamedMessage(writer, this.files.reader)
+      if (renamed !== undefined) {
+        return warns(
+          `The message ${writer.name} is ${renamed.name} in the ${ages.reader} schema. A consumer that finds its class by that name fails.`,
+          'Keep the name of the message.',
+        )
+      }
       return fails(
         `The message ${localName(writer)} is missing in the ${ages.reader} schema, so a record of that type cannot be read.`,
         this.isReaderNew

@@ -74,9 +74,13 @@ export const protobuf = {
   indexesOf: (source: Source, name?: string): readonly number[] =>
     indexesOf(load(source), findMessage(load(source).file, name)),
 
-  /** Returns the name of a message without its package. */
-  localName: (source: Source, indexes: readonly number[]): string =>
-    localName(messageAt(load(source), indexes)),
+  /** Returns the indexes of the reader's message with the name of a written one, or else with its position. */
+  counterpart(reader: Source, writer: Source, indexes: readonly number[]): readonly number[] {
+    const { file, registry } = load(reader)
+    const prefix = file.proto.package === '' ? '' : `${file.proto.package}.`
+    const namesake = registry.getMessage(prefix + localName(messageAt(load(writer), indexes)))
+    return namesake?.file === file ? indexesOf(load(reader), namesake) : indexes
+  },
 
   /** Decodes only the first message of the schema. Returns undefined if it has no such field. */
   rangeDecoder(source: Source, fieldName?: string): RangeDecoder | undefined {

@@ -36,15 +36,18 @@ const SUBJECTS: Readonly<Record<string, readonly object[]>> = {
 async function mockRegistry(t: Test): Promise<number> {
   const server = createServer((request, response) => {
     const { pathname, searchParams } = new URL(request.url!, 'http://localhost')
-    const [, , name, , wanted] = pathname.split('/').map(decodeURIComponent)
+    const [, route, name, , wanted] = pathname.split('/').map(decodeURIComponent)
     const offset = Number(searchParams.get('offset'))
+    if (route === 'config') return response.end('{"compatibilityLevel":"NONE"}')
     if (name === undefined)
       return response.end(JSON.stringify(Object.keys(SUBJECTS).slice(offset, offset + PAGE_SIZE)))
     const subject = name === 't-value' ? 'money' : name
     const versions = SUBJECTS[subject]
     if (versions === undefined) return response.writeHead(404).end('{"error_code":40401}')
+    if (wanted === undefined) return response.end(JSON.stringify(versions.map((_, i) => i + 1)))
     const version = Number(wanted) || versions.length
-    return response.end(JSON.stringify({ subject, version, id: 1, ...versions[version - 1] }))
+    const id = 10 * Object.keys(SUBJECTS).indexOf(subject) + version
+    return response.end(JSON.stringify({ subject, version, id, ...versions[version - 1] }))
   })
   await once(server.listen(0, '127.0.0.1'), 'listening')
   t.teardown(() => server.close())

@@ -77,7 +77,7 @@ export async function generateRecords(call: GenerateCall): Promise<CommandOutput
 /** @throws UsageError */
 function argumentsOf(call: GenerateCall): Arguments {
   checkSchemaOptions(call)
-  checkSubjectOptions(call, 'key')
+  checkSubjectOptions(call)
   if (namesSchema(call, 'key') && !call.isGiven('key-field') && !call.isGiven('record-template')) {
     throw new UsageError('--key-subject requires --key-field or --record-template')
   }
@@ -160,7 +160,8 @@ function withChosenFraming(
   source: RecordSource,
   serializer: Serializer | undefined,
 ): RecordSource {
-  if (serializer === undefined || !call.has('skip-schemas')) return source
+  if (serializer === undefined || !call.has('skip-schemas') || !call.isGiven('schema'))
+    return source
   return unframedSource(source, serializer.schema.schemaType)
 }
 

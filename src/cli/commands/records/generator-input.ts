@@ -13,7 +13,7 @@ import { UsageError } from '../../parsing/usage.js'
 import { registerFile } from '../common/file-registration.js'
 import { loadSchemaFile } from '../common/schema-file.js'
 import type { GenerateCall } from './options.js'
-import { serializerOf, subjectOf } from './subject-serializer.js'
+import { namesSchema, serializerOf, subjectOf } from './subject-serializer.js'
 import { templateArgument } from './template-input.js'
 
 const REGISTRY_OPTIONS = [
@@ -45,12 +45,13 @@ export function checkSchemaOptions(call: GenerateCall): void {
   if (call.isGiven('proto-path') && !call.isGiven('schema'))
     throw new UsageError('--proto-path requires --schema')
   if (!call.has('skip-schemas')) return
-  const conflict = REGISTRY_OPTIONS.find(call.isGiven)
-  if (conflict) throw new UsageError(`--skip-schemas cannot be used with --${conflict}`)
-  if (call.isGiven('schema')) return
-  if (call.isGiven('value-message')) throw new UsageError('--value-message requires --schema')
-  if (templateArgument(call) === undefined)
-    throw new UsageError('--skip-schemas requires --template or --schema')
+  if (call.isGiven('schema')) {
+    const conflict = REGISTRY_OPTIONS.find(call.isGiven)
+    if (conflict)
+      throw new UsageError(`--skip-schemas with --schema cannot be used with --${conflict}`)
+  } else if (templateArgument(call) === undefined && !namesSchema(call, 'value')) {
+    throw new UsageError('--skip-schemas requires --template, --schema or --value-subject')
+  }
 }
 
 /** Returns the schema of the values. A template needs none, but uses that of the topic if it has one. */

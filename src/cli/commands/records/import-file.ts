@@ -59,13 +59,7 @@ import { writeInput } from './write-input.js'
 
 /** A pipe cannot be read twice, so it is held in memory. */
 const MAX_PIPE_MIB = 1024
-const SCHEMA_OPTIONS = [
-  'schema-registry',
-  'renumber-keys',
-  'renumber-values',
-  'key-subject',
-  'value-subject',
-] as const
+const SCHEMA_OPTIONS = ['renumber-keys', 'renumber-values'] as const
 const firstWord = (name: string): string => name.split('-')[0]!
 const ROW_FLAGS: readonly string[] = ROW_OPTIONS.map(flagOf)
 /** The options that a suggested command repeats, sorted by their first words. It has its own row options. */
@@ -365,7 +359,7 @@ async function rowTemplate(
 function fileOptions(call: ImportCall): FileOptions {
   const options = Object.fromEntries(ROW_OPTIONS.map((name) => [name, call.value(flagOf(name))]))
   withUsageErrors('invalid option', () => checkRowOptions(options, (name) => `--${flagOf(name)}`))
-  for (const part of ['key', 'value'] as const) checkSubjectOptions(call, part)
+  checkSubjectOptions(call)
   const repeated = repeatedOptions(call)
   return {
     ...options,

@@ -210,7 +210,9 @@ export const produceOptions = {
   resume: resumeOption,
   ...valueSubjectOptions,
   ...keySubjectOptions,
-  'skip-schemas': { help: 'Write plain text, even if the topic has a schema' },
+  'skip-schemas': {
+    help: "Write plain text instead of using the topic's schemas; a named subject still applies",
+  },
   'schema-registry': registryOption,
 } satisfies Options
 
@@ -310,7 +312,7 @@ export const importOptions = {
   ...valueSubjectOptions,
   ...keySubjectOptions,
   'skip-schemas': {
-    help: 'Use no registry: write plain text, and keep the schema ids in the file',
+    help: "Use neither the topic's schemas nor those in the file, and keep all schema ids",
   },
   'schema-registry': {
     value: 'URL',
@@ -362,5 +364,7 @@ export type GenerateCall = CommandContext<typeof generateOptions>
 /** The call of any command that writes records. */
 export type WriteCall = CommandContext<Partial<typeof importOptions>>
 export type SubjectCall = CommandContext<
-  typeof keySubjectOptions & typeof valueSubjectOptions & Pick<typeof importOptions, 'skip-schemas'>
+  typeof keySubjectOptions &
+    typeof valueSubjectOptions &
+    Pick<typeof importOptions, 'skip-schemas' | 'schema-registry'>
 >

@@ -36,6 +36,8 @@ export interface DecodedRecord {
   readonly messages: Readonly<Record<`${Part}Message`, string | undefined>>
 }
 
+/** A failed registry is not requested again for this time, because its retries would delay every chunk. */
+const OUTAGE_MS = 60_000
 const NO_DATA: RecordData = { key: null, value: null, headers: [] }
 const DECODED_OVERHEAD_BYTES = 800
 
@@ -91,6 +93,7 @@ export class RecordDecoder {
   readonly #failedParts = new Set<Part>()
   #hasReportedLong = false
   #hasReportedWriter = false
+  #outage: { readonly error: RegistryError; readonly untilMs: number } | undefined
   #firstPlain: RecordModel | undefined
   #hasSerialized = false
 
@@ -144,7 +147,9 @@ export class RecordDecoder {
     if (encoded.every((each) => each === undefined)) return []
     const { schemas, isRemote } = await this.sources.store()
     const { formats, local } = this.sources
+    const nowMs = this.call.clock.monotonicMs()
     try {
+      if (this.#outage && nowMs < this.#outage.untilMs) throw this.#outage.error
       const reader = local[part]
       const withTypes = this.call.isGiven(part === 'key' ? 'key-filter' : 'filter')
       const subject = `${this.options.topic}-${part}`
@@ -153,8 +158,10 @@ export class RecordDecoder {
       if (part === 'value' && reader === undefined) await this.#addSpanSchemas(results, subject)
       return results
     } catch (error) {
-      // Without a specified registry, decoding is best effort.
-      if (isRemote || !(error instanceof RegistryError)) throw error
+      // Without --schema-registry, decoding is best effort.
+      if (this.call.isGiven('schema-registry') || !(error instanceof RegistryError)) throw error
+      if (isRemote && error !== this.#outage?.error)
+        this.#outage = { error, untilMs: nowMs + OUTAGE_MS }
       return encoded.map((each) => each && { problem: error.message })
     }
   }
@@ -252,7 +259,11 @@ async function readerSchema(
   }
   const { loadSchemaFile } = await import('../common/schema-file.js')
   const protoPaths = call.values('proto-path')
-  const { schemaType: type, source } = await loadSchemaFile(formats, name, { typeOf, protoPaths })
+  const load = (choose: typeof typeOf) =>
+    loadSchemaFile(formats, name, { typeOf: choose, protoPaths })
+  // Avro schemas are often saved as .json, and only an Avro reader needs the file to decode.
+  const asAvro = /\.json$/i.test(name) && (await load(() => typeOf('AVRO')).catch(() => undefined))
+  const { schemaType: type, source } = asAvro || (await load(typeOf))
   if (type === 'PROTOBUF') {
     const { problem } = await formats.encode(type, source, [], message)
     if (problem !== undefined) throw new Error(`${name}: ${problem}`)

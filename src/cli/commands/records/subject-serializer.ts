@@ -21,10 +21,11 @@ const optionsOf = (part: Part) => [`${part}-subject`, `${part}-version`, `${part
 export const namesSchema = (call: SubjectCall, part: Part): boolean =>
   optionsOf(part).some(call.isGiven)
 
-/** @throws UsageError */
-export function checkSubjectOptions(call: SubjectCall, part: Part): void {
-  const conflict = call.has('skip-schemas') && optionsOf(part).find(call.isGiven)
-  if (conflict) throw new UsageError(`--skip-schemas cannot be used with --${conflict}`)
+/** `--skip-schemas` leaves a named subject in use, so that only the other part is plain. @throws UsageError */
+export function checkSubjectOptions(call: SubjectCall): void {
+  const hasSubject = namesSchema(call, 'key') || namesSchema(call, 'value')
+  if (call.has('skip-schemas') && call.isGiven('schema-registry') && !hasSubject)
+    throw new UsageError('--skip-schemas cannot be used with --schema-registry')
 }
 
 /** Returns the subject of the options, or else the topic's own, if it exists. */

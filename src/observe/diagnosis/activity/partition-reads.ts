@@ -1,6 +1,5 @@
 import { partitionName, type TopicPartition } from '../../../protocol/topic-partition.js'
 import { groupBy } from '../../../util/group-by.js'
-import type { ConnectionHistory } from '../../history/connection-history.js'
 import type { GroupOffset, ListedOffsets } from '../../history/lookup-history.js'
 import { NEVER } from '../../history/read-history.js'
 import type { HistoryView, Reader } from '../evidence/history-view.js'
@@ -26,7 +25,7 @@ export interface PartitionRead extends TopicPartition {
   readonly now: PartitionState | undefined
   /** The state that explains its last fetch: the current one, or that before it disconnected. */
   readonly seen: PartitionState | undefined
-  /** Whether its client id has also fetched the partition from another broker, as after a leader change, outside this run. */
+  /** Whether its client id has fetched the partition from several brokers, as after a leader change. */
   readonly isSplit: boolean
 }
 
@@ -69,22 +68,17 @@ export function partitionReads(
       aborted: sumOf(readers, ({ read }) => read.abortedRecords),
       groupOffset,
       now,
-      isSplit: history
-        .readersOf(first.read)
-        .some(({ connection }) => isOtherPart(connection, run, readers)),
+      isSplit: brokersOf(history.readersOf(first.read), run).size > 1,
       seen: now && !run.isConnected ? lastSeen(last, now) : now,
     }
   })
 }
 
-/** The evidence is per broker, so this connection may have continued or preceded the readers of a run. */
-const isOtherPart = (
-  connection: ConnectionHistory,
-  run: ClientRun,
-  own: readonly Reader[],
-): boolean =>
-  connection.clientId === run.first.clientId &&
-  own.every((reader) => reader.connection.broker !== connection.broker)
+/** The evidence is per broker, so it does not show in which order a client has fetched from several. */
+function brokersOf(readers: readonly Reader[], { first }: ClientRun): ReadonlySet<unknown> {
+  const own = readers.filter(({ connection }) => connection.clientId === first.clientId)
+  return new Set(own.map(({ connection }) => connection.broker))
+}
 
 function startKindOf(
   offset: number,

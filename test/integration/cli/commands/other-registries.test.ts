@@ -156,3 +156,28 @@ t.test(
     t.equal(second.requests.at(-1)!.login, 'key:12/ab')
   },
 )
+
+t.test(
+  'a user without cluster ACLs registers the first schema, also with a mock registry in its file',
+  async (t) => {
+    const acls = [{ user: 'bob', allow: 'all', topic: '*' }] as const
+    await using broker = await startBroker({ users: { bob: 'secret' }, acls })
+    const properties = [
+      'security.protocol=SASL_PLAINTEXT',
+      'sasl.mechanism=PLAIN',
+      'sasl.username=bob',
+      'sasl.password=secret',
+      'schema.registry.url=mock://test',
+    ]
+    const config = ['--command-config', file('bob.properties', properties.join('\n'))]
+    const { out } = await samsa(
+      broker,
+      'schemas',
+      'register',
+      'o',
+      file('o.avsc', ORDER),
+      ...config,
+    )
+    t.match(out, /registered o version 1/)
+  },
+)

@@ -265,3 +265,69 @@ t.test(
     t.equal(values[2], '{"n":1,"state":"UNKNOWN"}')
   },
 )
+
+t.test('a named subject applies with --skip-schemas, so that a key can stay plain', async (t) => {
+  await using broker = await startBroker({ seed: { schemas } })
+  const options = ['--skip-schemas', '--value-subject', 'payments-value']
+  await samsa(broker, 'produce', 'payments', '{"amount":1}', '--key', '1', ...options)
+  await samsa(
+    broker,
+    'import',
+    'payments',
+    file('k.csv', 'amount\n1\n'),
+    '--key-field=amount',
+    ...options,
+  )
+  await samsa(
+    broker,
+    'generate',
+    'payments',
+    '-n1',
+    '--template',
+    '{"amount":1}',
+    '--key-field=amount',
+    ...options,
+  )
+  t.strictSame(await stored(broker, 'key'), ['1', '1', '1'])
+  t.strictSame(await stored(broker, 'value'), Array(3).fill('\0\0\0\0\x01\x02'))
+})
+
+t.test("a reader's file can rename a message, or have an Avro schema as .json", async (t) => {
+  const proto = (name: string, type = 'int32') =>
+    `syntax = "proto3"; message ${name} { ${type} n = 1; }`
+  const subjects = {
+    'p-value': { versions: [{ schema: proto('Old'), schemaType: 'PROTOBUF' as const }] },
+    's-value': { versions: [{ schema: '"string"' }] },
+  }
+  const topics = { p: { records: [{ value: { n: 1 } }] }, s: { records: [{ value: 'a' }] } }
+  await using broker = await startBroker({ seed: { schemas: subjects, topics } })
+  const renamed = file('new.proto', proto('New'))
+  t.strictSame(await shownValues(broker, 'p', '--value-schema', renamed), ['{"n":1}'])
+  t.strictSame(await shownValues(broker, 's', '--value-schema', file('s.json', '"string"')), [
+    '"a"',
+  ])
+  const check = async (path: string) =>
+    (await samsa(broker, 'schemas', 'check', 'p-value', path)).out
+  t.match(await check(renamed), /old records\? Yes, but:\n.*message Old is New/)
+  t.match(await check(file('other.proto', proto('New', 'string'))), /old records\? No:/)
+})
+
+t.test(
+  "a seed's schema keeps its id beside a new subject, and yields it after an edit",
+  async (t) => {
+    const subjects = {
+      added: { versions: [{ schema: '"int"' }] },
+      copied: { versions: [{ schema: '"string"', id: 1 }] },
+      same: { versions: [{ schema: '"string"', id: 1 }] },
+      edited: { versions: [{ schema: '"long"', id: 1 }] },
+    }
+    await using broker = await startBroker({ seed: { schemas: subjects } })
+    const listed = JSON.parse((await samsa(broker, 'schemas', '--json')).out).subjects
+    t.strictSame(
+      Object.fromEntries(
+        listed.map(({ subject, id }: { subject: string; id: number }) => [subject, id]),
+      ),
+      { added: 3, copied: 1, edited: 2, same: 1 },
+    )
+  },
+)
