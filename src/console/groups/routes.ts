@@ -4,7 +4,11 @@ import { fetchMetadata } from '../../client/metadata.js'
 import { notFound } from '../../http/http-error.js'
 import { type Route, route } from '../../http/route.js'
 import { flag, integer, list, nullable, number, object, oneOf, text } from '../../http/schema.js'
-import { type GroupDetail, groupDetails } from '../../observe/diagnosis/evidence/group-detail.js'
+import {
+  type GroupDetail,
+  groupDetail,
+  groupDetails,
+} from '../../observe/diagnosis/evidence/group-detail.js'
 import type { LagPoint } from '../../observe/diagnosis/evidence/lag-history.js'
 import { affecting } from '../../observe/diagnosis/report/diagnose.js'
 import type { ProblemMonitor } from '../../observe/diagnosis/report/monitor.js'
@@ -13,7 +17,8 @@ import type { Finding } from '../../observe/diagnosis/rules/finding.js'
 import { describeGroup } from '../../observe/inspect/groups.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import type { ConsoleContext } from '../context.js'
-import { requireSameTopic, topicIdOf } from '../target.js'
+import { requireSameTopic, targetChanged, topicIdOf } from '../target.js'
+import { describeCommits } from './commits.js'
 import { type GroupPartition, groupPartition } from './coordinator.js'
 import { groupFindings, groupsOverview } from './overview.js'
 import { rebalancesOf } from './rebalances.js'
@@ -63,8 +68,12 @@ export const groupsRoutes = (monitor: ProblemMonitor): readonly Route<ConsoleCon
   route({
     method: 'DELETE',
     path: '/groups/{groupId}',
-    handle: async ({ context, params }) => {
-      requireEmpty(await describeGroup(context.brokers(), params.groupId!))
+    body: object({ commits: text() }),
+    handle: async ({ context, params, body }) => {
+      const group = await groupDetail(context.brokers(), params.groupId!)
+      requireEmpty(group)
+      if (describeCommits(group.partitions) !== body.commits)
+        throw targetChanged(`An offset of group ${params.groupId} has changed`)
       await context.admin.deleteGroups([params.groupId!])
       return DONE
     },

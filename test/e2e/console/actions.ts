@@ -3,7 +3,7 @@
 import type { Locator, Page } from 'playwright-core'
 import type { startBroker, startCluster } from '../../../src/index.js'
 import type { Teardown } from '../../support/teardown.js'
-import { kafkaOf, nextTransaction, openTransaction } from './scene.js'
+import { joinBilling, kafkaOf, nextTransaction, openTransaction } from './scene.js'
 
 export interface Scene {
   readonly t: Teardown
@@ -70,16 +70,6 @@ const recreatingOrders =
       return { messages, partitions: (partitions as unknown[])?.length, configs, copies }
     }
   }
-
-async function joinBilling({ t, broker }: Scene) {
-  const consumer = kafkaOf(broker, 'biller').consumer({ groupId: 'billing', maxWaitTimeInMs: 50 })
-  await consumer.connect()
-  t.teardown(() => consumer.disconnect())
-  await consumer.subscribe({ topic: 'orders' })
-  await consumer.run({ eachMessage: async () => {} })
-  await broker.waitForAssignment('billing')
-  return consumer
-}
 
 const membersOf = (scene: Scene) => async () =>
   (
@@ -150,8 +140,9 @@ export const ACTIONS: Readonly<Record<string, Action>> = {
   'DELETE /console/api/groups/{groupId}': {
     path: 'groups/billing',
     prepare: async (scene) => async () => {
-      await joinBilling(scene)
-      return membersOf(scene)
+      await control(scene, 'DELETE', '/groups/billing')
+      await scene.broker.group('billing').commit({ orders: 2 })
+      return () => scene.broker.group('billing').offsets()
     },
     open: dialog('Delete group'),
   },

@@ -96,3 +96,17 @@ t.test('resets offsets once the group is empty', async (t) => {
   await page.getByRole('link', { name: 'idle' }).waitFor()
   t.strictSame(await broker.groups(), ['idle'])
 })
+
+t.test('does not delete a group that a consumer has joined since the last poll', async (t) => {
+  const broker = await start(t)
+  await broker.group('billing').commit({ orders: 2 })
+  const page = await openPage(t, broker.controlUrl!, 'groups/billing')
+  await page.getByRole('button', { name: 'Delete group' }).waitFor()
+  await page.route('**/api/groups/billing', (route) =>
+    route.request().method() === 'GET' ? undefined : route.fallback(),
+  )
+  await page.getByRole('button', { name: 'Delete group' }).click()
+  await join(t, broker, 'biller')
+  await page.getByRole('dialog').getByRole('button', { name: 'Delete group' }).click()
+  t.match(await page.getByRole('dialog').getByRole('alert').textContent(), /has active members/)
+})

@@ -2,7 +2,10 @@
 
 import { Kafka, logLevel, type Producer } from 'kafkajs'
 import type { Page } from 'playwright-core'
+import type { RunningBroker } from '../../../src/index.js'
 import type { Teardown } from '../../support/teardown.js'
+
+type Cluster = Pick<RunningBroker, 'bootstrapServers' | 'waitForAssignment'>
 
 const ORDER = { type: 'record', name: 'Order', fields: [{ name: 'id', type: 'long' }] }
 const records = [0, 1, 2, 0, 1, 2].map((partition) => ({ key: 'k', value: 'v', partition }))
@@ -39,3 +42,14 @@ export async function load(page: Page, controlUrl: string, path: string): Promis
 /** Waits until the page has rendered the responses that it has received. */
 export const rendered = (page: Page): Promise<unknown> =>
   page.evaluate('new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))')
+
+/** Starts a member of the group `billing`. */
+export async function joinBilling({ t, broker }: { t: Teardown; broker: Cluster }) {
+  const consumer = kafkaOf(broker, 'biller').consumer({ groupId: 'billing', maxWaitTimeInMs: 50 })
+  await consumer.connect()
+  t.teardown(() => consumer.disconnect())
+  await consumer.subscribe({ topic: 'orders' })
+  await consumer.run({ eachMessage: async () => {} })
+  await broker.waitForAssignment('billing')
+  return consumer
+}

@@ -4,6 +4,7 @@ import {
   totalLag,
   unknownLagReason,
 } from '../../../observe/diagnosis/evidence/group-lag.js'
+import { describeCommits } from '../../groups/commits.js'
 import type { DiagnosedGroup } from '../../groups/routes.js'
 import { type ApiError, get, request, useQuery } from '../api.js'
 import { ProblemCard } from '../clients/problems.js'
@@ -95,8 +96,9 @@ function Head({ group, reload }: { group: DiagnosedGroup; reload: () => void }) 
   const total = totalLag(partitions)
   const unknown = partitions.find(hasUnknownLag)
   const reason = unknown && unknownLagReason(unknown)
+  const commits = describeCommits(partitions)
   const remove = async () => {
-    await request('DELETE', pathOf(groupId), undefined)
+    await request('DELETE', pathOf(groupId), { commits })
     navigate(linkTo(['groups']))
   }
   const done = () => {
@@ -127,7 +129,7 @@ function Head({ group, reload }: { group: DiagnosedGroup; reload: () => void }) 
         </button>
         <ConfirmButton
           action="Delete group"
-          target={`${groupId}/${members.length > 0}`}
+          target={`${groupId}/${members.length > 0 || commits}`}
           obstacle={
             members.length > 0 &&
             `Group ${groupId} has active members. Stop them first: ${members.map(({ clientId }) => clientId).join(', ')}`
