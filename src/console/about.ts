@@ -13,6 +13,8 @@ export interface About {
   /** Bootstrap servers of the observed cluster. */
   readonly kafka: string
   readonly has: readonly Capability[]
+  /** The brokers in this process. */
+  readonly brokerIds: readonly number[]
   readonly faults: readonly ClusterFault[]
   /** Unix time in ms of the first request to this route. A new value means that samsa restarted. */
   readonly sinceMs: number
@@ -33,6 +35,7 @@ export function aboutRoutes(): readonly Route<ConsoleContext>[] {
             ...(context.hasControls ? (['controls'] as const) : []),
             ...(context.logFiles ? (['logFiles'] as const) : []),
           ],
+          brokerIds: context.local?.brokers.map(({ nodeId }) => nodeId) ?? [],
           faults: context.clusterFaults?.() ?? [],
           sinceMs,
         }

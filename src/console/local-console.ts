@@ -6,7 +6,7 @@ import { entriesOf, isInjected } from '../observe/diagnosis/evidence/injected.js
 import { localEvidence } from '../observe/diagnosis/evidence/local-group-state.js'
 import { ErrorCode, errorName, KafkaError } from '../protocol/errors.js'
 import { sessionIn } from '../traffic/explain/story/session-in.js'
-import { clusterFaults, injectedFaults, remoteFaults } from './cluster/faults.js'
+import { brokerFaults, clusterFaults, injectedFaults, remoteFaults } from './cluster/faults.js'
 import type { ConsoleContext } from './context.js'
 import { LocalCluster } from './diagram/local-cluster.js'
 import type { NodeFiles } from './log-files/log-files.js'
@@ -36,6 +36,7 @@ function consoleContext(context: ControlContext): ConsoleContext {
     hasFault: activeFaultTest(context),
     clusterFaults: () => [
       ...(clusterParts ? clusterFaults(clusterParts) : remoteFaults(local)),
+      ...brokerFaults(local, context.broker.faults.active),
       ...injectedFaults(context.broker.faults.active),
     ],
     metadataLog: () => {

@@ -1,12 +1,22 @@
 import type { DegradedLink } from '../../harness/cluster/cluster-network.js'
 import type { ClusterParts } from '../../harness/cluster/cluster-parts.js'
 import { FIRST_CONTROLLER, machineOf } from '../../harness/cluster/cluster-settings.js'
+import { concernsBroker } from '../../harness/faults/fault-registry.js'
+import type { FaultKind } from '../../harness/faults/fault-spec.js'
 import type { Fault } from '../../harness/faults/faults.js'
 import type { LocalCluster } from '../diagram/local-cluster.js'
 
 /** An active fault of a node or of the network. */
 export interface ClusterFault {
-  readonly kind: 'stopped' | 'paused' | 'isolated' | 'degraded' | 'fenced' | 'injected'
+  readonly kind:
+    | 'stopped'
+    | 'paused'
+    | 'isolated'
+    | 'degraded'
+    | 'fenced'
+    | 'failed'
+    | 'down'
+    | 'injected'
   /** Undefined for a degraded link, an injected fault, and for a broker in another process. */
   readonly nodeId?: number
   readonly text: string
@@ -41,8 +51,32 @@ export function injectedFaults(active: readonly Fault[]): readonly ClusterFault[
   const kinds = new Set(active.map(({ spec }) => spec.kind))
   const count =
     active.length === 1 ? 'An injected fault is' : `${active.length} injected faults are`
-  const effect = kinds.has('down') ? ' A broker refuses connections.' : ''
-  return [{ kind: 'injected', text: `${count} active: ${[...kinds].join(', ')}.${effect}` }]
+  return [{ kind: 'injected', text: `${count} active: ${[...kinds].join(', ')}.` }]
+}
+
+/** Lists the started brokers that cannot serve clients, because of a fatal error or an injected fault. */
+export function brokerFaults(
+  local: LocalCluster,
+  active: readonly Fault[],
+): readonly ClusterFault[] {
+  return local.brokers
+    .filter(({ isRunning }) => isRunning)
+    .flatMap(({ nodeId, failure }) => {
+      const has = (kind: FaultKind): boolean =>
+        active.some(({ spec }) => spec.kind === kind && concernsBroker(spec, nodeId))
+      const faults: ClusterFault[] = []
+      if (failure !== undefined)
+        faults.push({
+          kind: 'failed',
+          nodeId,
+          text: `Broker ${nodeId} has failed, and needs a restart.`,
+        })
+      if (has('down'))
+        faults.push({ kind: 'down', nodeId, text: `Broker ${nodeId} refuses connections.` })
+      if (has('fenceBroker'))
+        faults.push({ kind: 'fenced', nodeId, text: `Broker ${nodeId} is fenced.` })
+      return faults
+    })
 }
 
 /** Of a broker in another process, only its fencing is known. */

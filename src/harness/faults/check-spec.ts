@@ -3,6 +3,7 @@ import { ApiKey, type ApiName } from '../../protocol/api-keys.js'
 import { ErrorCode, type ErrorName } from '../../protocol/errors.js'
 import { nameMatcher } from '../../protocol/name-matcher.js'
 import { withOptionNames } from '../../util/error-message.js'
+import { nearestOf } from '../checks/summaries.js'
 import type { ApiSelector, FaultKind, FaultSpec } from './fault-spec.js'
 
 type Check = (value: unknown) => boolean
@@ -10,6 +11,8 @@ type Check = (value: unknown) => boolean
 interface Rule {
   readonly check: Check
   readonly wanted: string
+  /** The names to suggest for a misspelled value. */
+  readonly names?: readonly string[]
 }
 
 const whole: Check = (value) => Number.isSafeInteger(value)
@@ -32,8 +35,13 @@ const API: Rule = {
   check: isApiSelector,
   wanted:
     'a Kafka API name, a list of names, *, or a schema registry request such as GET /schemas/ids/*',
+  names: Object.keys(ApiKey),
 }
-const ERROR: Rule = { check: isError, wanted: 'a Kafka error name or code' }
+const ERROR: Rule = {
+  check: isError,
+  wanted: 'a Kafka error name or code',
+  names: Object.keys(ErrorCode).filter(isError),
+}
 const PROBABILITY: Rule = {
   check: (v) => typeof v === 'number' && v >= 0 && v <= 1,
   wanted: 'a number from 0 to 1',
@@ -52,6 +60,7 @@ const SELECTORS: Readonly<Record<string, Rule>> = {
   broker: NUMBER,
   connection: TEXT,
 }
+const BROKER: Readonly<Record<string, Rule>> = { broker: NUMBER }
 const RECORD_SELECTORS: Readonly<Record<string, Rule>> = { key: NAME, value: NAME, header: NAME }
 const RECORD_APIS: readonly unknown[] = ['*', 'Produce', 'Fetch', 'ShareFetch']
 const TRIGGERS: Readonly<Record<string, Rule>> = {
@@ -98,10 +107,10 @@ const RULES: Readonly<Record<FaultKind, KindRules>> = {
     triggers: false,
   },
   asVersion: { required: { release: TEXT }, selects: false, triggers: false },
-  down: { selects: false, triggers: false },
-  diskFull: { optional: { path: NAME }, selects: false, triggers: true },
+  down: { optional: BROKER, selects: false, triggers: false },
+  diskFull: { optional: { ...BROKER, path: NAME }, selects: false, triggers: true },
   ioError: {
-    optional: { operation: oneOf('read', 'write', 'sync'), path: NAME, code: TEXT },
+    optional: { ...BROKER, operation: oneOf('read', 'write', 'sync'), path: NAME, code: TEXT },
     selects: false,
     triggers: true,
   },
@@ -110,7 +119,7 @@ const RULES: Readonly<Record<FaultKind, KindRules>> = {
     selects: false,
     triggers: true,
   },
-  fenceBroker: { selects: false, triggers: false },
+  fenceBroker: { optional: BROKER, selects: false, triggers: false },
 }
 
 export const kindRules = (kind: FaultKind): Pick<KindRules, 'selects' | 'triggers'> => RULES[kind]
@@ -148,12 +157,20 @@ export function checkFaultSpec(spec: FaultSpec): FaultSpec {
     const problem =
       rule === undefined
         ? `unknown option ${name}`
-        : `${name} must be ${rule.wanted}, got ${String(value)}`
+        : `${name} must be ${rule.wanted}, got ${String(value)}${suggestion(value, rule)}`
     throw withOptionNames(new TypeError(`Invalid ${spec.kind} fault: ${problem}`), [name])
   }
   if (httpApis(spec) !== undefined) checkHttpFault(spec)
   checkRecordSelectors(spec)
   return asJson(spec)
+}
+
+/** Returns the end of a sentence that suggests a name for the first unknown one, or nothing. */
+function suggestion(value: unknown, { names = [] }: Rule): string {
+  const unknown = [value].flat().find((each) => !names.includes(each as string))
+  if (typeof unknown !== 'string') return ''
+  const inOtherCase = names.find((name) => name.toLowerCase() === unknown.toLowerCase())
+  return nearestOf(inOtherCase ?? unknown, names)
 }
 
 /** @throws TypeError if the fault selects records in an API that has none */

@@ -1,5 +1,6 @@
 import { useEffect } from 'preact/hooks'
 import type { About } from '../../console/about.js'
+import type { ClusterFault } from '../../console/cluster/faults.js'
 import { get, useQuery } from '../../console/web/api.js'
 import { Confirmations } from '../../console/web/components/confirm-button.js'
 import { QueryStatus } from '../../console/web/components/display.js'
@@ -13,6 +14,7 @@ import { type Engine, useEngine } from './engine.js'
 
 const OTHER_PAGES = pages.filter(({ name }) => name !== 'diagram')
 const POLL_MS = 1000
+const BANNER_KINDS: readonly ClusterFault['kind'][] = ['injected', 'failed', 'down']
 
 interface ViewProps {
   readonly engine: Engine
@@ -70,15 +72,24 @@ function LiveDiagram({
 }) {
   const revision = useEngine(engine, ({ time }) => `${time?.isPaused}${time?.caption?.text}`)
   const sinceMs = useEngine(engine, ({ time }) => time?.arrowsSinceMs)
-  return <Diagram topics={topics} revision={`${revision}${sinceMs}`} arrowsSinceMs={sinceMs} />
+  const { value: about } = useAbout()
+  return (
+    <>
+      {about && <FaultBanner about={about} />}
+      <Diagram topics={topics} revision={`${revision}${sinceMs}`} arrowsSinceMs={sinceMs} />
+    </>
+  )
 }
 
+const useAbout = () => useQuery((signal) => get<About>('api/about', { signal }), [], POLL_MS)
+
+/** Omits stopped nodes and network faults, which the learner sets in the diagram. */
+const FaultBanner = ({ about }: { about: About }) => (
+  <ClusterFaults faults={about.faults.filter(({ kind }) => BANNER_KINDS.includes(kind))} />
+)
+
 function ConsolePage({ engine, place, page }: ViewProps & { page: Page }) {
-  const { value: about, error } = useQuery(
-    (signal) => get<About>('api/about', { signal }),
-    [],
-    POLL_MS,
-  )
+  const { value: about, error } = useAbout()
   const isPaused = useEngine(engine, ({ time }) => time?.isPaused)
   const status = useEngine(engine, ({ lab }) => lab?.status)
   const sendsRequests = !['inspector', 'reference'].includes(page.name)
@@ -98,7 +109,7 @@ function ConsolePage({ engine, place, page }: ViewProps & { page: Page }) {
         <p class="explained">This lab has a new cluster. Run its steps to create the data.</p>
       )}
       <QueryStatus value={about} error={error} />
-      {about && <ClusterFaults faults={about.faults.filter(({ kind }) => kind === 'injected')} />}
+      {about && <FaultBanner about={about} />}
       <Confirmations>{about && <page.component place={place} about={about} />}</Confirmations>
     </>
   )

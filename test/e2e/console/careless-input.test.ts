@@ -135,7 +135,10 @@ t.test(
     await click(page, 'Add fault')
     await page.getByRole('row', { name: /probability 0.5/ }).waitFor()
     await click(page, 'The broker refuses connections')
-    await page.locator('header').getByText('A broker refuses connections').waitFor()
+    await page
+      .locator('header')
+      .getByText(/Broker \d+ refuses connections/)
+      .waitFor()
     await screenshot(page, 'injected')
     await click(page, 'Stop all')
     await page.locator('.cluster-faults').waitFor({ state: 'detached' })

@@ -227,3 +227,15 @@ t.test('the pages are accessible, and fit a phone', async (t) => {
     }
   }
 })
+
+t.test('the diagram reports an injected fault', async (t) => {
+  const page = await openSite(t, url)
+  await page.getByRole('link', { name: 'Faults and time' }).click()
+  await press(page, 'Fetch responses are delayed by 1 s')
+  await page.getByRole('button', { name: 'Stop all' }).waitFor()
+  await page.getByRole('link', { name: 'Diagram', exact: true }).click()
+  await logsOf(page).waitFor()
+  t.match(await textOf(page.locator('.cluster-faults')), /An injected fault is active: delay/)
+  await page.setViewportSize({ width: 1280, height: 720 })
+  await screenshot(page, 'sandbox-fault', [1280])
+})

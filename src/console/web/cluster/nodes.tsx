@@ -31,7 +31,11 @@ const brokerColumns = (
     width: '24ch',
     cell: ({ nodeId, isFenced }) => (
       <>
-        <NodeState faults={faults} nodeId={nodeId} otherwise={!isFenced && !isStale && 'running'} />{' '}
+        <NodeState
+          faults={faults.filter(({ kind }) => !isFenced || kind !== 'fenced')}
+          nodeId={nodeId}
+          otherwise={!isFenced && !isStale && 'running'}
+        />{' '}
         {isFenced ? (
           <Tag tone="bad">
             <GlossaryText text="fenced" />

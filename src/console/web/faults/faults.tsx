@@ -42,7 +42,7 @@ function useFaults() {
 }
 
 /** Injects faults and shows how often each has fired. */
-export function FaultsView() {
+export function FaultsView({ brokerIds }: { brokerIds: readonly number[] }) {
   const [isCustomOpen, setCustomOpen] = useState(false)
   const { value, error, reload, added } = useFaults()
   const { value: known = { clients: [], topics: [] } } = useQuery(knownNames, [], NAMES_POLL_MS)
@@ -81,7 +81,7 @@ export function FaultsView() {
         </>
       )}
       <h2>Inject a fault</h2>
-      <FaultPresets clients={known.clients} onAdded={added} />
+      <FaultPresets brokerIds={brokerIds} clients={known.clients} onAdded={added} />
       <details open={isCustomOpen} onToggle={(event) => setCustomOpen(event.currentTarget.open)}>
         <summary>Custom fault</summary>
         <FaultForm known={{ clientId: known.clients, topic: known.topics }} onAdded={added} />

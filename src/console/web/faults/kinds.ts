@@ -52,7 +52,7 @@ export const FIELDS = {
   partition: { label: 'Partition', parse: parseInteger, placeholder: 'any' },
   group: { label: 'Group', placeholder: 'any' },
   transactionalId: { label: 'Transactional ID', placeholder: 'any' },
-  broker: { label: 'Broker', parse: parseInteger, placeholder: 'any' },
+  broker: { label: 'Broker', parse: parseInteger, placeholder: 'all' },
   times: { label: 'Times to fire', parse: parseCount, placeholder: 'until stopped', initial: '1' },
   onCall: { label: 'Only on the nth request', parse: parseCount, placeholder: 'every request' },
   probability: {
@@ -162,19 +162,19 @@ export const KINDS = {
   },
   down: {
     title: 'Broker down',
-    effect: 'All connections are closed, and new ones are refused.',
-    fields: [],
+    effect: 'Each selected broker closes its connections, and refuses new ones.',
+    fields: ['broker'],
   },
   diskFull: {
     title: 'Disk full',
-    effect: 'Writes fail. The broker then needs a restart, as Apache Kafka does.',
-    fields: ['path'],
+    effect: 'Writes fail on each selected broker. It then needs a restart, as Apache Kafka does.',
+    fields: ['broker', 'path'],
     triggers: true,
   },
   ioError: {
     title: 'Disk I/O error',
-    effect: 'Reads, writes or syncs fail. The broker then needs a restart.',
-    fields: ['operation', 'path'],
+    effect: 'Reads, writes or syncs fail on each selected broker. It then needs a restart.',
+    fields: ['broker', 'operation', 'path'],
     triggers: true,
   },
   certificate: {
@@ -186,8 +186,8 @@ export const KINDS = {
   fenceBroker: {
     title: 'Fence the broker',
     effect:
-      'The controller fences the broker. Its partitions have no leader until you stop the fault.',
-    fields: [],
+      'The controller fences each selected broker, which leads no partitions until you stop the fault.',
+    fields: ['broker'],
   },
 } satisfies Readonly<Record<string, FaultKindView>>
 export type KindName = keyof typeof KINDS

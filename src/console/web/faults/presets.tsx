@@ -2,6 +2,7 @@ import { useState } from 'preact/hooks'
 import { post, useAction } from '../api.js'
 import { ConfirmButton } from '../components/confirm-button.js'
 import { ErrorAlert } from '../components/display.js'
+import { Select } from '../components/form.js'
 import type { Fault } from './kinds.js'
 
 const PRESETS: readonly (readonly [text: string, fault: Readonly<Record<string, unknown>>])[] = [
@@ -19,14 +20,15 @@ const PRESETS: readonly (readonly [text: string, fault: Readonly<Record<string, 
     'The next offset commit fails',
     { kind: 'error', api: 'OffsetCommit', error: 'REBALANCE_IN_PROGRESS', times: 1 },
   ],
-  ['The broker refuses connections', { kind: 'down' }],
 ]
 
 /** One-click presets for common faults. */
 export function FaultPresets({
+  brokerIds,
   clients,
   onAdded,
 }: {
+  brokerIds: readonly number[]
   clients: readonly string[]
   onAdded: (fault: Fault) => void
 }) {
@@ -69,15 +71,46 @@ export function FaultPresets({
           </button>
         </div>
       )}
-      <ConfirmButton
-        action="Disk full"
-        target="disk"
-        onConfirm={() => inject({ kind: 'diskFull' })}
-      >
-        The next write fails and the broker takes its log directory offline, as Apache Kafka does.
-        To recover, stop the fault and restart the broker.
-      </ConfirmButton>
+      <BrokerPresets brokerIds={brokerIds} inject={inject} add={add} />
       {error && <ErrorAlert error={error} />}
     </section>
+  )
+}
+
+interface BrokerPresetsProps {
+  readonly brokerIds: readonly number[]
+  /** Throws its error, for a dialog. */
+  readonly inject: (fault: object) => Promise<void>
+  readonly add: (fault: object) => void
+}
+
+/** Presets that take one broker out of service. */
+function BrokerPresets({ brokerIds, inject, add }: BrokerPresetsProps) {
+  const [chosen, setChosen] = useState(`${brokerIds[0]}`)
+  const broker = Number(chosen)
+  const isCluster = brokerIds.length > 1
+  return (
+    <div class="tools">
+      {isCluster && (
+        <Select
+          label="Affected broker"
+          hideLabel
+          value={chosen}
+          onValue={setChosen}
+          options={brokerIds.map((id) => [`${id}`, `Broker ${id}`] as const)}
+        />
+      )}
+      <button type="button" onClick={() => add({ kind: 'down', broker })}>
+        {isCluster ? `Broker ${broker}` : 'The broker'} refuses connections
+      </button>
+      <ConfirmButton
+        action="Disk full"
+        target={broker}
+        onConfirm={() => inject({ kind: 'diskFull', broker })}
+      >
+        The next write of broker {broker} fails, and that broker takes its log directory offline, as
+        Apache Kafka does. To recover, stop the fault and restart the broker.
+      </ConfirmButton>
+    </div>
   )
 }

@@ -37,3 +37,16 @@ t.test('rejects invalid fault text', async (t) => {
     t.throws(() => checkFaultSpec(parseFault(text)), TypeError, text)
   }
 })
+
+t.test('suggests the name of a misspelled API or error', async (t) => {
+  const check = (text: string) => () => checkFaultSpec(parseFault(text))
+  t.throws(check('drop:produce'), /got produce \(did you mean Produce\?\)$/)
+  t.throws(check('drop:Fetch+Heartbeet'), /did you mean Heartbeat\?/)
+  t.throws(check('error:Fetch:not_coordinator'), /did you mean NOT_COORDINATOR\?/)
+  t.throws(check('drop:xxxxxxxxxxxx'), /got xxxxxxxxxxxx$/)
+})
+
+t.test('a fault of a whole broker can select the broker', async (t) => {
+  for (const kind of ['down', 'diskFull', 'ioError', 'fenceBroker'])
+    t.strictSame(checkFaultSpec(parseFault(`${kind},broker=1`)), { kind, broker: 1 })
+})
