@@ -66,7 +66,7 @@ export const MEMBERSHIP_RULES = {
     tone: 'warn',
     title: 'Group waits for a disconnected member',
     cause:
-      'A consumer exited without leaving its group, so the rebalance waits for its session timeout.',
+      "A member's connection closed before it left its group, so the rebalance waits for its session timeout.",
     remedy: closeOnExit,
     absorbs: ['long-rebalance', 'rebalancing'],
   },

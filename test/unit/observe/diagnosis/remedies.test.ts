@@ -51,3 +51,9 @@ t.test('a command protects its names from the shell and from the option parser',
   )
   t.equal(commandText('topics create', ['-t'], ['-b', 'h:1']), '`samsa topics create -b h:1 -- -t`')
 })
+
+t.test('a closed connection is not reported as an exit', async (t) => {
+  t.notMatch(RULES['disconnected-member'].cause, /exit/)
+  for (const library of [undefined, 'NestJS'] as const)
+    t.match(remedyOf('disconnected-member', library), /^If its process exited, /)
+})

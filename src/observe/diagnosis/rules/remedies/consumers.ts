@@ -28,9 +28,9 @@ export const explainLag = ({ groupId, command }: RemedyContext): string | false 
 
 export const closeOnExit: Remedy = ({ library }) => [
   library === 'NestJS'
-    ? 'Call `app.enableShutdownHooks()`, which closes the consumer on `SIGTERM` and `SIGINT`.'
-    : 'Close the consumer before the process exits, also on `SIGTERM` and `SIGINT`.',
-  'Alternatively, start samsa with `--profile fast`.',
+    ? 'If its process exited, call `app.enableShutdownHooks()`, which closes the consumer on `SIGTERM` and `SIGINT`.'
+    : 'If its process exited, close the consumer before the exit, also on `SIGTERM` and `SIGINT`.',
+  'To shorten the wait, start samsa with `--profile fast`.',
 ]
 
 const COMMITS: Sentences = {
