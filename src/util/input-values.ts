@@ -58,6 +58,7 @@ export function parseMilliseconds(label: string, input: string): number {
 export function parsePartitions(label: string, text: string): number[] {
   const partitions = text
     .trim()
+    .replace(/(?<=\d)\s*-\s+(?=\d)/g, '-')
     .split(/\s*,\s*|\s+/)
     .flatMap((item) => {
       const [, first, last] = /^(\d+)-(\d+)$/.exec(item) ?? []

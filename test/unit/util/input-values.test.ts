@@ -10,7 +10,8 @@ import {
 t.test('parses lists and ranges of partitions', async (t) => {
   t.strictSame(parsePartitions('P', '2 '), [2])
   t.strictSame(parsePartitions('P', ' 0-2, 5 7,2'), [0, 1, 2, 5, 7])
-  for (const text of ['', '2,', '1,,2', '-1', '2-0', '0-99999999', '1.5', 'all'])
+  t.strictSame(parsePartitions('P', '0 - 1, 3- 4'), [0, 1, 3, 4])
+  for (const text of ['', '0 -1', '0 -', '2,', '1,,2', '-1', '2-0', '0-99999999', '1.5', 'all'])
     t.throws(() => parsePartitions('P', text), /^P .*: expected/, text)
 })
 
