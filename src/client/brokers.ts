@@ -13,8 +13,8 @@ export interface RouteOptions {
   readonly timeoutMs?: number
   /** Selects the errors of a response after which the request is repeated (default: `isRetriable`). */
   readonly isRetriable?: ErrorTest
-  /** Called after each attempt that has failed, but may have taken effect. */
-  readonly onFailedAttempt?: () => void
+  /** Called after each attempt that has failed after its node was found. It may have taken effect. */
+  readonly onFailedAttempt?: (error: unknown) => void
   /** Tests whether a retry is useless, although the response has a retriable error. */
   readonly isFinal?: (response: unknown) => boolean
   /** Ends the retries if the topic no longer has this id. */

@@ -498,7 +498,7 @@ export class ClusterClient implements Brokers {
       } catch (error) {
         if (isRetriableResponse(error)) responseError = error
         this.#routes.delete(routeKey)
-        options.onFailedAttempt?.()
+        options.onFailedAttempt?.(error)
         throw error
       }
     }

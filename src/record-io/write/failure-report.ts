@@ -1,4 +1,5 @@
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import { ERROR_REMEDIES } from '../../protocol/error-remedies.js'
+import { ErrorCode, type ErrorName, errorName, KafkaError } from '../../protocol/errors.js'
 import { addToMessage, withAdvice } from '../../util/error-message.js'
 
 /** After any other error, the batch may have been appended. */
@@ -11,10 +12,17 @@ const REJECTIONS: readonly ErrorCode[] = [
   ErrorCode.TOPIC_AUTHORIZATION_FAILED,
 ]
 
+/** The errors whose cause the user must remove first. The remedy of a temporary error would repeat the whole write. */
+const LASTING_ERRORS: readonly ErrorCode[] = [
+  ...REJECTIONS,
+  ErrorCode.KAFKA_STORAGE_ERROR,
+  ErrorCode.NOT_ENOUGH_REPLICAS,
+]
+
 /** The rejection of a batch's retry. An earlier attempt may have been appended. */
 export class RejectedRetryError extends KafkaError {}
 
-/** A failure before any attempt to send a batch, such as a partition without a leader. */
+/** A failure before any attempt to append a batch, such as a partition without a leader. */
 export class UnsentBatchError extends KafkaError {}
 
 /** Whether a batch has certainly not been written. */
@@ -44,6 +52,8 @@ export interface FailedWrite {
 export function addFailureReport(error: Error, failure: FailedWrite): void {
   const { amount, written, unknown, event = 'failure' } = failure
   const facts = [` (${amount} records were written before the ${event}).`]
+  const remedy = remedyOf(error)
+  if (remedy !== undefined) facts.push(remedy)
   if (written.length > 0) facts.push(`Written: the records for ${written.join('; ')}.`)
   if (unknown !== undefined) {
     facts.push(
@@ -53,6 +63,13 @@ export function addFailureReport(error: Error, failure: FailedWrite): void {
   }
   addToMessage(error, facts.join(' '))
   withAdvice(error, ...adviceFor(failure))
+}
+
+/** Returns the remedy for a bare error name, which `explainError` no longer finds before a report. */
+function remedyOf(error: Error): string | undefined {
+  if (!(error instanceof KafkaError) || !LASTING_ERRORS.includes(error.code)) return undefined
+  const name = errorName(error.code) as ErrorName
+  return error.message.endsWith(name) ? ERROR_REMEDIES[name] : undefined
 }
 
 function adviceFor({ written, resume, unknown }: FailedWrite): string[] {

@@ -1,5 +1,6 @@
 import type { Brokers } from '../../client/brokers.js'
 import { IDEMPOTENT_ROUTE, PLAIN_ROUTE, sendBatches } from '../../client/produce.js'
+import { hasCode } from '../../client/retry.js'
 import { yieldToEventLoop } from '../../env/time/scheduler.js'
 import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.js'
 import { isMemoryFull } from '../../protocol/memory-full.js'
@@ -239,16 +240,17 @@ export class TopicWriter {
   async #send({ partition, records, rows, bytes, identity }: EncodedBatch): Promise<ProducedBatch> {
     const { name: topic, transactionalId } = this.topic
     const route = identity.producerId === undefined ? PLAIN_ROUTE : IDEMPOTENT_ROUTE
-    let isRetry = false
-    const onFailedAttempt = (): void => {
-      isRetry = true
+    let mayBeAppended = false
+    const onFailedAttempt = (error: unknown): void => {
+      // The leader checks the size of the ISR before it appends.
+      mayBeAppended ||= !hasCode(error, ErrorCode.NOT_ENOUGH_REPLICAS)
     }
     const leader = this.brokers.leader(topic, partition, { ...route, onFailedAttempt, isFinal })
     const data = [{ index: partition, records: bytes }]
     const sending = sendBatches(leader, { topic, transactionalId }, data, PRODUCE_VERSION)
     const [response] = await sending.catch((error) => {
       // Only a client that retries reports its attempts.
-      if (isRetry || !this.brokers.withFailover || !(error instanceof KafkaError)) throw error
+      if (mayBeAppended || !this.brokers.withFailover || !(error instanceof KafkaError)) throw error
       throw new UnsentBatchError(error.code, error.message, { cause: error })
     })
     const { errorCode, errorMessage, baseOffset, recordErrors } = response!
@@ -259,9 +261,10 @@ export class TopicWriter {
     const message = at
       ? `${at}: ${topic}-${partition}: ${invalid.batchIndexErrorMessage ?? reason}`
       : `${topic}-${partition}: ${reason}`
-    if (isMemoryFull(errorMessage) && !isRetry)
+    const precedesAppend = isMemoryFull(errorMessage) || errorCode === ErrorCode.NOT_ENOUGH_REPLICAS
+    if (precedesAppend && !mayBeAppended)
       throw new UnsentBatchError(errorCode as ErrorCode, message)
-    const Rejection = isRetry ? RejectedRetryError : KafkaError
+    const Rejection = mayBeAppended ? RejectedRetryError : KafkaError
     throw Object.assign(new Rejection(errorCode as ErrorCode, message), { keyPath: at })
   }
 }

@@ -53,6 +53,21 @@ t.test('topics alter changes nothing if either change is invalid', (t) =>
   }),
 )
 
+t.test('a config that is not a number gets a remedy', (t) =>
+  CommandCluster.run(1, async (cluster) => {
+    await createTopic(cluster)
+    const remedies = {
+      'retention.ms=7d': /Specify milliseconds without a unit: 7d is 604800000\./,
+      'retention.bytes=1g': /Specify an integer without a unit/,
+      'min.cleanable.dirty.ratio=50%': /Specify a decimal number/,
+    }
+    for (const [config, remedy] of Object.entries(remedies)) {
+      for (const command of ['alter t', 'create u'])
+        t.match((await run(cluster, `topics ${command} -c ${config}`)).stderr, remedy)
+    }
+  }),
+)
+
 t.test('a partition without a leader', (t) =>
   CommandCluster.run(1, async (cluster) => {
     await createTopic(cluster)
@@ -71,6 +86,30 @@ t.test('a partition without a leader', (t) =>
     t.equal((await samsa(cluster, ['export', 't'])).lines.length, 7)
   }),
 )
+
+t.test('NOT_ENOUGH_REPLICAS leaves a batch in doubt only after an unknown outcome', async (t) => {
+  const cases: readonly (readonly [first: ErrorName | undefined, isInDoubt: boolean])[] = [
+    [undefined, false],
+    ['NOT_ENOUGH_REPLICAS', false],
+    ['NOT_LEADER_OR_FOLLOWER', true],
+  ]
+  for (const line of ['import t -', 'produce t']) {
+    for (const [first, isInDoubt] of cases) {
+      await CommandCluster.run(1, async (cluster) => {
+        await createTopic(cluster)
+        let count = 0
+        cluster.hooks.add((name, exchange) => {
+          if (name !== 'Produce') return undefined
+          const error = count++ === 0 ? first : 'NOT_ENOUGH_REPLICAS'
+          return error && refuse(exchange, error)
+        })
+        const { stderr } = await run(cluster, line)
+        t.equal(/may also have been written/.test(stderr), isInDoubt, stderr)
+        t.match(stderr, /NOT_ENOUGH_REPLICAS.*lower the topic's min.insync.replicas/)
+      })
+    }
+  }
+})
 
 t.test('topics purge names the partitions that it has emptied', (t) =>
   CommandCluster.run(1, async (cluster) => {
