@@ -62,7 +62,7 @@ export async function screenshot(
   const directory = process.env.SAMSA_TEST_SCREENSHOTS
   if (directory === undefined) return
   for (const width of widths) {
-    await page.setViewportSize({ ...SIZE, width })
+    await page.setViewportSize({ height: page.viewportSize()!.height, width })
     await page.screenshot({ path: `${directory}/${name}-${width}.png` })
   }
 }

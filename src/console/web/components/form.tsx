@@ -1,5 +1,5 @@
 import type { ComponentChildren, TargetedEvent } from 'preact'
-import { useEffect, useId, useState } from 'preact/hooks'
+import { useEffect, useId, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { OUTCOME_UNKNOWN, OVERDUE_MS, useAction } from '../api.js'
 import { ErrorAlert } from './display.js'
 
@@ -158,12 +158,20 @@ function Overdue() {
 export function Form(props: FormProps) {
   const { action, onSubmit, disabled, dangerous, inline, children } = props
   const { run, isBusy, error } = useAction()
+  const form = useRef<HTMLFormElement>(null)
+  useLayoutEffect(() => {
+    if (!error) return
+    // The error comes last, so that it stays in view if there is no space for both.
+    const button = form.current!.lastElementChild!
+    for (const each of [button, button.previousElementSibling])
+      each?.scrollIntoView({ block: 'nearest' })
+  }, [error])
   const submit = (event: Event) => {
     event.preventDefault()
     if (!disabled && !isBusy) void run(onSubmit)
   }
   return (
-    <form class={inline ? 'inline' : undefined} aria-busy={isBusy} onSubmit={submit}>
+    <form ref={form} class={inline ? 'inline' : undefined} aria-busy={isBusy} onSubmit={submit}>
       {children}
       {error && <ErrorAlert error={error} />}
       {isBusy && !inline && <Overdue />}

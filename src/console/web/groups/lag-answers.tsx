@@ -17,7 +17,7 @@ export function LagAnswers({ groupId }: { groupId: string }) {
   const { age, trend, cause, remedy } = value.answers
   const rows = Object.entries({ Age: age, Trend: trend, Cause: cause, Remedy: remedy })
   return (
-    <section aria-label="About the lag">
+    <section class="lag-answers" aria-label="About the lag">
       {rows.map(
         ([label, text]) =>
           text && (
