@@ -39,7 +39,9 @@ t.test('axe finds no serious violations in light or dark mode', async (t) => {
   const broker = await startBroker({
     controlPort: 0,
     seed: {
-      topics: { orders: { partitions: 1, records: [{ key: 'a', value: 'beetle' }] } },
+      topics: {
+        orders: { partitions: 1, records: [{ key: 'a', value: 'beetle' }], valueSchema: null },
+      },
       shareGroups: { sharers: { offsets: { orders: 0 } } },
       schemas: { 'orders-value': { versions: [{ schema: '"int"' }, { schema: '"long"' }] } },
     },
