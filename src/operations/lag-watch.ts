@@ -65,7 +65,7 @@ export async function watchLag(
     samples.add(rows, clock.monotonicMs())
     if (watch.watchMs === undefined && isMeasured(rows, samples)) break
   }
-  const input = { rows, members: group.members, samples, wallMs: wallMs() }
+  const input = { rows, members: group.members, state: group.state, samples, wallMs: wallMs() }
   return (await analyzeLag(brokers, input)) ?? (rows.length > 0 ? 'caught-up' : undefined)
 }
 

@@ -29,11 +29,17 @@ const MIN_RECORDS = 50
 /** The age in ms up to which a record can await the next commit, at the default interval of 5 s. */
 const RECENT_MS = 6000
 
+/** The states in which partitions can be between two owners. */
+const REBALANCING = ['PreparingRebalance', 'CompletingRebalance', 'Assigning', 'Reconciling']
+const NOT_CATCHING_UP: readonly LagTrend['kind'][] = ['no-commits', 'growing', 'steady']
+
 type Member = Pick<GroupMemberView, 'memberId' | 'clientId'>
 
 export interface LagInput {
   readonly rows: readonly LagRow[]
   readonly members: readonly Member[]
+  /** The group's state when its members and owners were read. */
+  readonly state: string
   readonly samples: OffsetSamples | undefined
   /** The time for record ages, in ms since the Unix epoch. */
   readonly wallMs: number
@@ -50,6 +56,7 @@ export interface LagCause {
     | 'recent'
     | 'open-transaction'
     | 'no-members'
+    | 'rebalancing'
     | 'unassigned'
     | 'hot-key'
     | 'hot-partition'
@@ -62,7 +69,9 @@ export interface LagCause {
   readonly lagShare: number
   /** The client id of the first one's owner. */
   readonly clientId: string | null
-  /** Whether the first one has had no commit for at least 10 s. */
+  /** Whether the rates show that this owner is not catching up. */
+  readonly isOwnerBehind: boolean
+  /** Whether, in addition, the first one has had no commit for at least 10 s. */
   readonly isStalled: boolean
   /** The numbers of partitions and consumers of the topic with the largest lag. */
   readonly topicPartitions: number
@@ -109,12 +118,19 @@ export const isRecent = (oldest: OldestRecord | null | undefined): boolean =>
 
 const lagOf = (rows: readonly LagRow[]): number => total(rows, ({ lag }) => lag)
 
-function causeOf({ rows, members, samples }: LagInput): LagCause {
+function causeOf({ rows, members, state, samples }: LagInput): LagCause {
   const sorted = rows.toSorted((a, b) => b.lag - a.lag)
   const topics = [...groupBy(sorted, ({ topic }) => topic).values()]
   const topic = topics.reduce((a, b) => (lagOf(b) > lagOf(a) ? b : a))
   const hasCommits = (some: readonly LagRow[]): boolean =>
     Boolean(samples?.progressOf(some)?.commits)
+  // librdkafka catches up one partition at a time, so only all partitions of a member show a fault.
+  const isOwnerBehind = ({ owner }: LagRow): boolean => {
+    const owned = rows.filter((row) => row.owner === owner)
+    return NOT_CATCHING_UP.includes(trendOf(owned, samples).kind)
+  }
+  const isQuiet = (row: LagRow): boolean =>
+    (samples?.watchedMs ?? 0) >= QUIET_MS && !hasCommits([row])
   const cause = (kind: LagCause['kind'], some: readonly LagRow[]): LagCause => ({
     kind,
     partitions: some.map((row) => ({
@@ -124,7 +140,8 @@ function causeOf({ rows, members, samples }: LagInput): LagCause {
     })),
     lagShare: lagOf(some) / lagOf(rows),
     clientId: members.find(({ memberId }) => memberId === some[0]!.owner)?.clientId ?? null,
-    isStalled: (samples?.watchedMs ?? 0) >= QUIET_MS && !hasCommits(some.slice(0, 1)),
+    isOwnerBehind: isOwnerBehind(some[0]!),
+    isStalled: isOwnerBehind(some[0]!) && isQuiet(some[0]!),
     topicPartitions: topic.length,
     topicConsumers: new Set(topic.flatMap(({ owner }) => owner ?? [])).size,
   })
@@ -134,7 +151,9 @@ function causeOf({ rows, members, samples }: LagInput): LagCause {
   if (members.length === 0 && !hasCommits(rows)) return cause('no-members', lagging)
   const blocked = lagging.filter((row) => firstUnread(row) === row.lastStableOffset)
   if (holdMost(blocked)) return cause('open-transaction', blocked)
-  const unowned = lagging.filter((row) => row.owner === null && !hasCommits([row]))
+  const ownerless = lagging.filter(({ owner }) => owner === null)
+  if (REBALANCING.includes(state) && holdMost(ownerless)) return cause('rebalancing', ownerless)
+  const unowned = ownerless.filter((row) => !hasCommits([row]))
   if (members.length > 0 && holdMost(unowned)) return cause('unassigned', unowned)
   const heavy = heavyPartitions(topic)
   if (heavy.length === 0)

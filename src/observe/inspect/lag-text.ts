@@ -16,6 +16,7 @@ export interface LagAnswers {
 }
 
 const DAY_MS = 86_400_000
+const FIND_ERROR = "look in the consumer's log for an error at the oldest unread record."
 
 export const lagAnswers = ({ oldest, trend, cause }: LagAnalysis): LagAnswers => ({
   age: ageText(oldest),
@@ -67,7 +68,9 @@ function causeText(cause: LagCause): string {
     case 'recent':
       return 'The unread records are recent, as they are between two commits.'
     case 'no-members':
-      return 'The group has no members.'
+      return 'The group has no members at this moment.'
+    case 'rebalancing':
+      return 'The cause is unknown, because the group was rebalancing.'
     case 'open-transaction':
       return `An open transaction holds the records back: ${holds}, all after the last stable offset.`
     case 'unassigned':
@@ -79,7 +82,7 @@ function causeText(cause: LagCause): string {
     case 'member':
       return `One consumer is the cause: ${holds} without far more records than the others, and ${plural(partitions.length, 'belongs', 'belong')} to \`${clientId}\`.`
     case 'partition':
-      return `${holds} without far more records than the others.`
+      return `${holds} without far more records than the others.${cause.isOwnerBehind ? '' : ' A consumer that catches up can process one partition at a time.'}`
     case 'spread':
       if (topicPartitions === 1) return `${holds}, and is the only partition of its topic.`
       return `No single partition or key is the cause: ${partitions.length} of the ${topicPartitions} partitions of \`${topic}\` lag${topicConsumers > 0 ? `, with ${counted(topicConsumers, 'consumer')}` : ''}.`
@@ -96,6 +99,7 @@ function loadText({ kind, partitions, recordShare, keys }: LagCause): string {
 }
 
 const STALL_KINDS: readonly LagCause['kind'][] = [
+  'rebalancing',
   'hot-key',
   'hot-partition',
   'member',
@@ -108,12 +112,12 @@ const isStalled = (cause: LagCause): boolean => cause.isStalled && STALL_KINDS.i
 function stallText(cause: LagCause, { watchedMs }: LagTrend): string | undefined {
   if (!isStalled(cause)) return undefined
   const [first] = cause.partitions
-  return `The group has stayed at offset ${first!.offset} of \`${partitionName(first!)}\` for ${formatDuration(watchedMs)}: its consumer is stuck or paused, or commits rarely.`
+  return `The group has stayed at offset ${first!.offset} of \`${partitionName(first!)}\` for ${formatDuration(watchedMs)}: its consumer is stuck, paused or busy with other partitions, or commits rarely.`
 }
 
 function remedyText(cause: LagCause): string | null {
   const remedy = generalRemedy(cause)
-  if (!isStalled(cause)) return remedy
+  if (!isStalled(cause) || cause.kind === 'rebalancing') return remedy
   return `If the offset does not move, look for an error at that record in the consumer's log. Otherwise, ${remedy![0]!.toLowerCase()}${remedy!.slice(1)}`
 }
 
@@ -123,11 +127,13 @@ function generalRemedy(cause: LagCause): string | null {
     case 'recent':
       return null
     case 'no-members':
-      return 'Start a consumer.'
+      return `If no consumer is running, start one. If one keeps restarting, ${FIND_ERROR}`
+    case 'rebalancing':
+      return `If the group keeps rebalancing or a consumer keeps restarting, ${FIND_ERROR}`
     case 'open-transaction':
       return 'Commit or abort the transaction in its producer.'
     case 'unassigned':
-      return 'Subscribe a member to the topic, or wait for the rebalance. If the group no longer reads it, ignore this lag.'
+      return 'Subscribe a member to the topic. If the group no longer reads it, ignore this lag.'
     case 'hot-key':
       return 'Make the handler faster, or split this key in the producer. One consumer processes all records of a key, so more partitions cannot help.'
     case 'hot-partition':
@@ -137,6 +143,7 @@ function generalRemedy(cause: LagCause): string | null {
     case 'member':
       return 'Find out why this consumer is slower than the others.'
     case 'partition':
+      if (!cause.isOwnerBehind) return null
       return 'Find out why these records take longer, or whether the consumer has paused the partition.'
     case 'spread':
       return topicConsumers < topicPartitions

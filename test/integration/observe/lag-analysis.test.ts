@@ -51,9 +51,10 @@ async function analyze(
   rows: readonly LagRow[],
   samples?: OffsetSamples,
   wallMs = START_MS + 600_000,
+  state = 'Stable',
 ) {
   const members = ['a', 'b'].map((id) => ({ memberId: id, clientId: `worker-${id}` }))
-  const analysis = (await analyzeLag(kafka.brokers, { rows, members, samples, wallMs }))!
+  const analysis = (await analyzeLag(kafka.brokers, { rows, members, state, samples, wallMs }))!
   return { ...analysis, answers: lagAnswers(analysis) }
 }
 
@@ -95,7 +96,6 @@ t.test('each cause has its own remedy', async (t) => {
       /use all partitions/,
     ],
     [rowsOf('even', [2, 1, 80, 70]), 'member', /belong to `worker-b`/, /slower than the others/],
-    [rowsOf('even', [2, 1, 80, 0]), 'partition', /^`even-2` has 96 %/, /take longer/],
     [rowsOf('even', [80, 70, 60, 40]), 'spread', /No single partition or key/, /up to 4 consumers/],
     [rowsOf('even', [80, 70, 60, 40], 'abcd'), 'spread', /with 4 consumers/, /add partitions/],
     [rowsOf('even', [0, 0, 60, 40], 'ab--'), 'unassigned', /no owner/, /Subscribe/],
@@ -181,6 +181,7 @@ t.test('the command and the console give the same answers', async (t) => {
     oldest: { offset: 60 },
     trend: { watchedMs: 0 },
     cause: { kind: 'no-members' },
+    answers: { remedy: /If one keeps restarting, look .* at the oldest unread record/ },
   })
   const page = await (await fetch(`${broker.controlUrl}/console/api/groups/idle/lag`)).json()
   assertMatch(t, page, { answers: { ...lagAnalysis.answers, age: /offset 60 of `even-0`/ } })
@@ -271,4 +272,50 @@ t.test('an aborted record is not the oldest', async (t) => {
 t.test('timestamps in the future do not make a lag recent', async (t) => {
   const found = await analyze(rowsOf('even', [80, 70, 60, 40]), undefined, START_MS)
   assertMatch(t, found, { oldest: null, cause: { kind: 'spread' } })
+})
+
+/** Simulates 12 s in which each partition receives a record per second, and only the last one is consumed. */
+function consumeLast(lags: readonly number[], perSecond: number, owners = 'aaaa') {
+  const samples = new OffsetSamples(100)
+  const rows = rowsOf('even', lags, owners)
+  for (let seconds = 12; seconds >= 0; seconds--) {
+    const earlier = rows.map((row) => ({
+      ...row,
+      highWatermark: row.highWatermark - seconds,
+      position: row.position - (row.partition === 3 ? perSecond * seconds : 0),
+    }))
+    samples.add(earlier, (12 - seconds) * 1000)
+  }
+  return [rows, samples] as const
+}
+
+t.test('a consumer that catches up one partition at a time is not blamed', async (t) => {
+  for (const lags of [
+    [80, 70, 60, 25],
+    [80, 70, 5, 5],
+  ]) {
+    const { trend, answers } = await analyze(...consumeLast(lags, 6))
+    t.equal(trend.kind, 'shrinking')
+    t.notMatch(answers.cause, /stuck/)
+    t.equal(answers.remedy, null)
+  }
+  assertMatch(t, await analyze(rowsOf('even', [2, 1, 80, 0])), {
+    trend: { kind: 'unknown' },
+    cause: { kind: 'partition' },
+    answers: { cause: /^`even-2` has 96 %.* one partition at a time/, remedy: null },
+  })
+  assertMatch(t, await analyze(...consumeLast([80, 5, 5, 5], 1)), {
+    trend: { kind: 'growing' },
+    answers: { cause: /stayed at offset 20 of `even-0`/, remedy: /an error at that .*take longer/ },
+  })
+})
+
+t.test('a rebalance is no missing subscription', async (t) => {
+  const [rows, samples] = consumeLast([80, 5, 5, 5], 1, '----')
+  for (const state of ['PreparingRebalance', 'CompletingRebalance', 'Assigning', 'Reconciling']) {
+    assertMatch(t, await analyze(rows, samples, undefined, state), {
+      cause: { kind: 'rebalancing' },
+      answers: { cause: /stayed at offset 20 of `even-0`/, remedy: /^If .* keeps restarting/ },
+    })
+  }
 })

@@ -32,7 +32,7 @@ export async function* growingLags(evidence: Evidence): AsyncIterable<SubjectFin
 
 /** Returns undefined without lag, for a share group, and while a read could fire an injected disk fault. */
 export async function analyzeGroup(
-  { groupId, type, members, partitions }: GroupDetail,
+  { groupId, type, state, members, partitions }: GroupDetail,
   { brokers, wallMs, lagHistories, histories = [] }: Omit<EvidenceSource, 'nowMs'>,
 ): Promise<LagAnalysis | undefined> {
   if (type === 'share' || !histories.every((each) => each.mayReadLogs())) return undefined
@@ -40,5 +40,5 @@ export async function analyzeGroup(
   if (partitions.some((each) => each.isStartUnknown && each.highWatermark !== each.logStartOffset))
     return undefined
   const samples = lagHistories?.get(groupId)?.offsets
-  return analyzeLag(brokers, { rows: lagRows(partitions), members, samples, wallMs })
+  return analyzeLag(brokers, { rows: lagRows(partitions), members, state, samples, wallMs })
 }
