@@ -115,6 +115,18 @@ t.test('one exit at a batch is a note, and a second one is a problem', async (t)
   t.strictSame(idsOf((await diagnoseLater(broker, 50_000)).problems), ['abandoned-batch:group:job'])
 })
 
+t.test('a topic for which a committing group stores no offsets gets no note', async (t) => {
+  const broker = await start(t)
+  const client = await new Client(broker, 'job').join()
+  await client.send(ApiKey.OffsetCommit, 5, {
+    generationIdOrMemberEpoch: 1,
+    topics: [{ name: 'b', partitions: [{ partitionIndex: 0, committedOffset: BigInt(END) }] }],
+  })
+  await client.fetch(0)
+  await client.leave()
+  assertMatch(t, await diagnoseLater(broker, 5000), { problems: [], notes: [] })
+})
+
 t.test('a member that stops fetching is noted with its offset', async (t) => {
   const broker = await start(t)
   const client = await new Client(broker, 'stuck').join()

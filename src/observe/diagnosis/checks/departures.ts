@@ -82,8 +82,16 @@ export async function* abandonedBatches(evidence: Evidence): AsyncIterable<Subje
     if (ageMs < minAgeMs || ageMs > PROBLEM_MS || place.lag === 0) continue
     const reader = uncommittedRead(member, place, evidence)
     if (reader === undefined || wasRewound(member, place, evidence)) continue
-    yield about(groupSubject(place.group.groupId), await explainDeparture(place, reader, evidence))
+    const found = await explainDeparture(place, reader, evidence)
+    if (found.rule === 'left-uncommitted' && commitsOnlyOtherTopics(place)) continue
+    yield about(groupSubject(place.group.groupId), found)
   }
+}
+
+/** Such a group can store its position elsewhere, as Quix Streams does for a changelog topic. */
+function commitsOnlyOtherTopics({ group, topic }: ConsumedPartition): boolean {
+  const committed = group.partitions.filter((each) => each.committed !== null)
+  return committed.length > 0 && committed.every((each) => each.topic !== topic)
 }
 
 /** Whether the group's offset was reset or deleted after a member had committed a later one. */
