@@ -56,7 +56,7 @@ export interface Permission {
  * The reason for a check.
  *
  * - `required`: the request fails without the permission. A denial is logged.
- * - `covered`: the request needs it, but a broader permission has already allowed the request.
+ * - `covered`: the request needs it, but another permission has already allowed the request.
  * - `optional`: it filters a listing, adds a detail, or is a broader alternative.
  * - `optional-logged`: the same, where Apache Kafka logs a denial.
  */

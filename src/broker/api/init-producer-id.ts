@@ -54,8 +54,10 @@ function requireAllowed(
     if (enable2Pc) requireTransactionalId(authorizer, context, TWO_PHASE_COMMIT, transactionalId)
     return
   }
-  if (authorizer.isAllowed(context, IDEMPOTENT_WRITE, CLUSTER, CLUSTER_NAME)) return
   // WRITE permission on any topic implies idempotent write permission (KIP-679).
-  if (authorizer.authorizeByResourceType(context, WRITE, TOPIC)) return
+  const isCovered = authorizer.authorizeByResourceType(context, WRITE, TOPIC)
+  const purpose = isCovered ? 'covered' : 'required'
+  if (authorizer.isAllowed(context, IDEMPOTENT_WRITE, CLUSTER, CLUSTER_NAME, purpose) || isCovered)
+    return
   throw new KafkaError(ErrorCode.CLUSTER_AUTHORIZATION_FAILED)
 }

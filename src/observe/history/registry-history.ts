@@ -1,3 +1,4 @@
+import type { Permission } from '../../security/authorizer.js'
 import { bounded, evictOldest } from './bounds.js'
 
 export const MAX_REGISTRY_FAILURES = 100
@@ -14,10 +15,16 @@ export interface RegistryRequest {
   readonly id: string | undefined
 }
 
+export interface RegistryDenial extends Permission {
+  readonly principal: string
+}
+
 export interface RegistryErrorCode {
   readonly status: number
   /** The `error_code` of the response. */
   readonly errorCode: number
+  /** Set if the authorizer has caused the error. */
+  readonly denial?: RegistryDenial | undefined
 }
 
 /** The latest of one client's equal failures. Times are monotonic, in ms. */
@@ -51,14 +58,15 @@ export class RegistryHistory {
     for (const failure of this.#failures.values()) failure.isResolved ||= resolves(request, failure)
   }
 
-  failed(given: RegistryRequest, { status, errorCode }: RegistryErrorCode): void {
+  failed(given: RegistryRequest, { status, errorCode, denial }: RegistryErrorCode): void {
     const lastMs = this.nowMs()
     this.lastMs = lastMs
     const { method, route } = given
     const client = bounded(given.client)
     const subject = given.subject && bounded(given.subject)
     const id = given.id && bounded(given.id)
-    const key = [client, method, route, subject, id, errorCode].join('\n')
+    const principal = bounded(denial?.principal ?? '')
+    const key = [client, method, route, subject, id, errorCode, principal].join('\n')
     const earlier = this.#failures.get(key)
     const count = (earlier?.count ?? 0) + 1
     const sinceMs = earlier === undefined || earlier.isResolved ? lastMs : earlier.sinceMs
@@ -68,6 +76,7 @@ export class RegistryHistory {
       ...request,
       status,
       errorCode,
+      denial: denial && { ...denial, principal },
       count,
       sinceMs,
       lastMs,

@@ -7,6 +7,8 @@ import { HttpError } from '../../http/http-error.js'
 import { ANONYMOUS } from '../../network/handler.js'
 import { userPrincipal } from '../../network/principal.js'
 import type { BrokerServer } from '../../node/broker-server.js'
+import type { RegistryDenial } from '../../observe/history/registry-history.js'
+import { aclName } from '../../security/acl/acl-codes.js'
 import { AclOperation, ResourceType } from '../../security/authorizer.js'
 import { authenticateHttp } from '../../security/sasl/http-authentication.js'
 import type { SaslServer } from '../../security/sasl/sasl-server.js'
@@ -27,6 +29,17 @@ interface Session {
   readonly authorization: string
   readonly principal: string
   readonly endsAtMs: number
+}
+
+export class DeniedError extends RegistryError {
+  constructor(readonly denial: RegistryDenial) {
+    const { principal, operation, resourceName } = denial
+    super(
+      403,
+      DENIED,
+      `${principal} is denied: the operation ${aclName('operation', operation)} on the topic ${resourceName} is required`,
+    )
+  }
 }
 
 /** Applies the broker's authentication and ACLs to registry requests. */
@@ -56,16 +69,15 @@ export class RegistryAccess {
     }
   }
 
-  /** @throws HttpError 401, RegistryError 403 */
+  /** @throws HttpError 401, DeniedError */
   async requireAllowed(head: HttpHead, route: RegistryRoute): Promise<void> {
     const { client } = head
     const principal = await this.#principalOf(head)
     const { authorizer } = this.server().services
-    const operation = isReadOnly(route) ? 'READ' : 'WRITE'
+    const operation = isReadOnly(route) ? AclOperation.READ : AclOperation.WRITE
     const subject = { principal, clientAddress: client.address }
-    if (authorizer.isAllowed(subject, AclOperation[operation], ResourceType.TOPIC, TOPIC)) return
-    const message = `${principal} is denied: the operation ${operation} on the topic ${TOPIC} is required`
-    throw new RegistryError(403, DENIED, message)
+    if (authorizer.isAllowed(subject, operation, ResourceType.TOPIC, TOPIC)) return
+    throw new DeniedError({ principal, operation, type: ResourceType.TOPIC, resourceName: TOPIC })
   }
 
   get #admitsAnonymous(): boolean {

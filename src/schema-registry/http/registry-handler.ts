@@ -11,12 +11,16 @@ import { Scheduler } from '../../env/time/scheduler.js'
 import { HttpError } from '../../http/http-error.js'
 import { matches, parametersOf, splitPath } from '../../http/matching.js'
 import type { Call } from '../../http/route.js'
-import type { RegistryHistory, RegistryRequest } from '../../observe/history/registry-history.js'
+import type {
+  RegistryErrorCode,
+  RegistryHistory,
+  RegistryRequest,
+} from '../../observe/history/registry-history.js'
 import { BrokerFailedError, NotRunningError } from '../../observe/local-broker.js'
 import { KafkaError } from '../../protocol/errors.js'
 import { RegistryError, registryError } from '../registry-error.js'
 import { TextCache } from '../text-cache.js'
-import type { RegistryAccess } from './access.js'
+import { DeniedError, type RegistryAccess } from './access.js'
 import { inContext, qualified } from './contexts.js'
 import { acceptable, DEFAULT_TYPE, isReadable, type MediaType } from './media-types.js'
 import { type RegistryContext, type RegistryRoute, SCHEMA_TEXT } from './registry-route.js'
@@ -157,13 +161,14 @@ export class RegistryHandler implements HttpHandler {
 
   #errorResponse(error: unknown, head: HttpHead): HttpResponse {
     const { status, errorCode, message } = this.#toRegistryError(error)
-    this.#report(head, { status, errorCode })
+    const denial = error instanceof DeniedError ? error.denial : undefined
+    this.#report(head, { status, errorCode, denial })
     const result = errorResponse(typeFor(head), status, errorCode, message)
     return status === 401 ? { ...result, headers: { ...result.headers, ...CHALLENGE } } : result
   }
 
   /** Omits unknown routes, with which clients probe for features. */
-  #report(head: HttpHead, error?: Pick<RegistryError, 'status' | 'errorCode'>): void {
+  #report(head: HttpHead, error?: RegistryErrorCode): void {
     const observer = this.options.observer?.()
     if (observer === undefined) return
     let match: RouteMatch

@@ -2,6 +2,7 @@ import kafkajs, { Kafka, type KafkaConfig, logLevel } from 'kafkajs'
 import t from 'tap'
 import { parse } from 'yaml'
 import { runCommand } from '../../../src/cli/run.js'
+import { silentLogger } from '../../../src/env/logger.js'
 import { type BrokerOptions, startBroker, startCluster } from '../../../src/index.js'
 import { assertMatch } from '../../support/assert-match.js'
 import { producerOf } from '../../support/clients/kafkajs.js'
@@ -133,3 +134,49 @@ t.test(
     ])
   },
 )
+
+t.test("a selection by client id includes the registry's requests, which have none", async (t) => {
+  await using broker = await startBroker({ seed, schemaRegistry: true })
+  await runService(broker.clients.kafkajs('shop-1'))
+  t.equal(broker.acls.needed({ client: 'shop' }).notes.length, 1)
+  await (await fetch(`${broker.schemaRegistry!.url}/subjects`)).text()
+  const { acls, notes } = broker.acls.needed({ client: 'shop', as: 'a' })
+  t.strictSame(acls, [{ user: 'a', allow: 'read', topic: '_schemas' }, ...neededBy('a')])
+  t.match(notes[1], /schema registry have no client id/)
+  t.throws(() => broker.acls.needed({ client: 'typo' }), /No recorded client matches/)
+})
+
+t.test('an idempotent producer is logged as denied only if it may write to no topic', async (t) => {
+  const denialsWith = async (allow: 'read' | 'write') => {
+    const lines: string[] = []
+    const record = (_: object, text = '') => void lines.push(text)
+    const logger = { ...silentLogger, info: record }
+    const acls = [{ user: 'app', allow, topic: 'orders' }]
+    await using broker = await startBroker({ seed, users, acls, logger })
+    const producer = producerOf(kafkaOf(broker.clients.kafkajs()), { idempotent: true })
+    await producer.connect().catch(() => {})
+    await producer.disconnect()
+    const { notes } = broker.acls.needed()
+    return [...lines, ...notes].filter((line) => /denied/i.test(line))
+  }
+  t.strictSame(await denialsWith('write'), [])
+  assertMatch(t, await denialsWith('read'), [/operation = IDEMPOTENT_WRITE/, /were denied/])
+})
+
+t.test('the remedy for a random name has a prefix, and never the name', async (t) => {
+  const uuid = '9ecff2cb-23e3-490e-bd70-6bf3f2dfe6d8'
+  const remedyFor = async (transactionalId: string) => {
+    await using broker = await startBroker({ users, acls: [] })
+    const config = { ...broker.clients.kafkajs(), logLevel: logLevel.NOTHING }
+    const producer = producerOf(new Kafka(config), { transactionalId })
+    await t.rejects(producer.transaction().finally(() => producer.disconnect()))
+    return (await diagnoseLater(broker)).problems[0]!.remedy
+  }
+  const remedy = await remedyFor(uuid)
+  t.match(remedy, /Give it a fixed prefix in the service, and allow write on that prefix/)
+  t.notMatch(remedy, uuid)
+  t.match(
+    await remedyFor(`shop-${uuid}`),
+    /add `- \{ user: app, allow: write, transactionalId: \{ prefix: "?shop-"? \}/,
+  )
+})

@@ -1,5 +1,6 @@
 // Derives the ACLs of services from the authorizer's recorded decisions.
 
+import { ANONYMOUS } from '../../../network/handler.js'
 import {
   type AccessHistory,
   MAX_RESOURCES,
@@ -40,8 +41,11 @@ export function neededAcls(
       : COVERAGE,
     !isComplete &&
       `The list is incomplete, because the broker records at most ${MAX_RESOURCES} resources, and no very long names. Restart it, and run fewer tests.`,
-    used.some(isFailure) &&
+    used.some(({ wasDenied }) => wasDenied) &&
       'Some operations were denied, so a client may have stopped early. For the whole list, run it without ACLs.',
+    query.client !== undefined &&
+      used.some(({ isForRegistry }) => isForRegistry) &&
+      'Requests to the schema registry have no client id, so the ACL on _schemas covers all of them without a login. Remove it if this service does not use the registry.',
     ...own.flatMap(({ acls }) => acls.map(noteOn)),
   ]
   return {
@@ -72,6 +76,10 @@ function select(
       (user === undefined || principal === principalOf(user)) &&
       (client === undefined || clientId?.startsWith(client)),
   )
+  if (client !== undefined && selected.length > 0) {
+    const unattributed = all.filter((each) => each.isForRegistry && each.principal === ANONYMOUS)
+    return [...selected, ...unattributed]
+  }
   if (selected.length > 0 || all.length === 0) return selected
   const users = listed([...new Set(all.map(({ principal }) => principal))], 10)
   const clientIds = listed(clientIdsOf(all), 10)
@@ -82,10 +90,6 @@ function select(
 
 const clientIdsOf = (permissions: readonly UsedPermission[]): readonly string[] =>
   [...new Set(permissions.flatMap(({ clientId }) => clientId || []))].sort()
-
-/** A producer that is denied IDEMPOTENT_WRITE continues if it may write to a topic. */
-const isFailure = ({ wasDenied, operation }: UsedPermission): boolean =>
-  wasDenied && operation !== AclOperation.IDEMPOTENT_WRITE
 
 function resourceOf(principal: string, acl: Acl): NeededResource {
   const { type, name, isPrefix, operations, permissions } = acl

@@ -1,10 +1,10 @@
 // Describes the authorizer's denial of a failed request, and the ACLs that would allow it.
 
 import { aclName } from '../../../security/acl/acl-codes.js'
-import type { AclGrant } from '../../../security/acl/acl-text.js'
 import { leastAcls } from '../../../security/acl/least-acls.js'
 import { AclOperation, type Permission, ResourceType } from '../../../security/authorizer.js'
 import type { Failure } from '../../history/failures.js'
+import type { MissingAcl } from '../rules/remedies/remedy.js'
 
 const { READ, WRITE, DESCRIBE } = AclOperation
 
@@ -15,19 +15,23 @@ export const deniedResource = ({ type, resourceName }: Permission): string =>
     : `${aclName('resourceType', type).toLowerCase().replace('_', ' ')} ${resourceName}`
 
 /** Returns the alternative ACLs, or nothing if the authorizer has not caused the failure. */
-export function missingAcls(failure: Failure): readonly AclGrant[] {
+export function missingAcls(failure: Failure): readonly MissingAcl[] {
   const { denial, principal } = failure
   if (denial === undefined || principal === undefined) return []
   return intendedOperations(failure, denial).flatMap((operation) =>
-    leastAcls([{ ...denial, operation }]).map(({ type, name, isPrefix }) => ({
-      principal,
-      operations: [aclName('operation', operation)],
-      resourceType: aclName('resourceType', type),
-      resourceName: name,
-      patternType: isPrefix ? ('PREFIXED' as const) : ('LITERAL' as const),
-    })),
+    aclsFor(principal, { ...denial, operation }),
   )
 }
+
+export const aclsFor = (principal: string, permission: Permission): readonly MissingAcl[] =>
+  leastAcls([permission]).map(({ type, name, isPrefix, reason }) => ({
+    principal,
+    operations: [aclName('operation', permission.operation)],
+    resourceType: aclName('resourceType', type),
+    resourceName: name,
+    patternType: isPrefix ? 'PREFIXED' : 'LITERAL',
+    isRandom: reason === 'random' && !isPrefix,
+  }))
 
 /** Consumers and producers first fail at a lookup. The operation that they need next includes DESCRIBE. */
 function intendedOperations(

@@ -22,9 +22,8 @@ export const REGISTRY_RULES = {
   'failed-registry-request': {
     tone: 'bad',
     title: 'Schema registry request failed',
-    cause:
-      'The client is not authenticated or not authorized, or the registry cannot serve its request.',
+    cause: 'The client is not authenticated, or the registry cannot serve its request.',
     remedy:
-      "After 401, send a broker user's name and password. After 403, allow it read, and for changes write, on the topic `_schemas`. Otherwise, see the message in the client's log.",
+      "After 401, send a broker user's name and password. Otherwise, see the message in the client's log.",
   },
 } as const satisfies Record<string, Rule>

@@ -6,6 +6,11 @@ import type { Library } from '../../evidence/libraries.js'
 import { type ClientSetting, settingName, settingText } from './client-settings.js'
 import { commandText } from './command.js'
 
+export interface MissingAcl extends AclGrant {
+  /** Whether the name is random from its start, so that no ACL can match the next one. */
+  readonly isRandom?: boolean
+}
+
 /** The values that remedies use. A remedy omits a command for which a value is missing. */
 export interface RemedyFacts {
   readonly library?: Library | undefined
@@ -22,7 +27,7 @@ export interface RemedyFacts {
   readonly nextOffset?: string | undefined
   /** The value of a topic config that ends the problem. */
   readonly configValue?: string | undefined
-  readonly acls?: readonly AclGrant[] | undefined
+  readonly acls?: readonly MissingAcl[] | undefined
   /** Whether the option `acls` of a project file or a test defines the ACLs. */
   readonly hasDeclaredAcls?: boolean | undefined
 }

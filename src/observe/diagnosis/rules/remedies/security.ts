@@ -1,5 +1,5 @@
 import { type AclGrant, aclEntries, flowYaml } from '../../../../security/acl/acl-text.js'
-import type { Remedy, RemedyContext } from './remedy.js'
+import type { MissingAcl, Remedy, RemedyContext } from './remedy.js'
 
 const MAX_ACLS = 4
 /** `samsa acls create` would read these names as a list, and allow other resources. */
@@ -20,10 +20,13 @@ export const createAcls: Remedy = (context) => {
   ]
 }
 
-function sentenceFor(acl: AclGrant, context: RemedyContext): string | undefined {
+function sentenceFor(acl: MissingAcl, context: RemedyContext): string | undefined {
   const operation = optionText(acl.operations[0]!)
   if (operation === 'idempotent-write') return undefined
-  const condition = `To allow ${operation} on the ${optionText(acl.resourceType).replace('-', ' ')}`
+  const type = optionText(acl.resourceType).replace('-', ' ')
+  if (acl.isRandom)
+    return `The ${type} seems to be random, so its ACL would not match the next run. Give it a fixed prefix in the service, and allow ${operation} on that prefix.`
+  const condition = `To allow ${operation} on the ${type}`
   // A start replaces all ACLs with the declared ones.
   if (context.hasDeclaredAcls)
     return `${condition}, add \`- ${flowYaml(aclEntries(acl)[0])}\` to \`acls\` in the project file.`
