@@ -1,5 +1,6 @@
 import t from 'tap'
-import { type RunningBroker, startBroker } from '../../../src/index.js'
+import { parse } from 'yaml'
+import { type BrokerOptions, type RunningBroker, startBroker } from '../../../src/index.js'
 import { assertMatch } from '../../support/assert-match.js'
 import { commandLine } from '../../support/command-line.js'
 import { diagnoseLater } from '../../support/problems.js'
@@ -74,4 +75,33 @@ t.test("samsa's finished commands are not listed among the clients", async (t) =
   assertMatch(t, (await diagnoseLater(broker)).hints, [
     { text: /^No client except the samsa command/ },
   ])
+})
+
+t.test('doctor waits for the reaction to a lookup that has just failed', async (t) => {
+  await using broker = await startBroker({ schemaRegistry: true, controlPort: 0 })
+  const doctor = () => commandLine(t).run(['doctor', '--control', broker.controlUrl!])
+  await send(broker, '/subjects/users', 'int')
+  const healthy = doctor()
+  await send(broker, '/subjects/users/versions', 'int')
+  t.strictSame((await healthy).problems, [])
+  t.equal(await send(broker, '/subjects/users', 'long'), 404)
+  assertMatch(t, (await doctor()).problems, [
+    { rule: 'missing-schema', findings: [{ text: /error code 40403/ }] },
+  ])
+})
+
+t.test('a denied request names its user, and the ACL in the remedy allows it', async (t) => {
+  const register = async (acls: NonNullable<BrokerOptions['acls']>) => {
+    await using broker = await startBroker({ schemaRegistry: true, acls })
+    await send(broker, '/subjects/users/versions', 'int')
+    return (await diagnoseLater(broker)).problems
+  }
+  const problems = await register([])
+  assertMatch(t, problems, [
+    {
+      id: 'not-authorized:client:shop',
+      findings: [{ text: /User:ANONYMOUS is denied WRITE on topic _schemas/ }],
+    },
+  ])
+  t.strictSame(await register(parse(problems[0]!.remedy.match(/(?<=`)- [^`]+/)![0])), [])
 })
