@@ -99,7 +99,6 @@ function loadText({ kind, partitions, recordShare, keys }: LagCause): string {
 }
 
 const STALL_KINDS: readonly LagCause['kind'][] = [
-  'rebalancing',
   'hot-key',
   'hot-partition',
   'member',
@@ -117,7 +116,7 @@ function stallText(cause: LagCause, { watchedMs }: LagTrend): string | undefined
 
 function remedyText(cause: LagCause): string | null {
   const remedy = generalRemedy(cause)
-  if (!isStalled(cause) || cause.kind === 'rebalancing') return remedy
+  if (!isStalled(cause)) return remedy
   return `If the offset does not move, look for an error at that record in the consumer's log. Otherwise, ${remedy![0]!.toLowerCase()}${remedy!.slice(1)}`
 }
 

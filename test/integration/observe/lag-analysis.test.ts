@@ -315,7 +315,7 @@ t.test('a rebalance is no missing subscription', async (t) => {
   for (const state of ['PreparingRebalance', 'CompletingRebalance', 'Assigning', 'Reconciling']) {
     assertMatch(t, await analyze(rows, samples, undefined, state), {
       cause: { kind: 'rebalancing' },
-      answers: { cause: /stayed at offset 20 of `even-0`/, remedy: /^If .* keeps restarting/ },
+      answers: { cause: /^The cause is unknown[^.]*\.$/, remedy: /^If .* keeps restarting/ },
     })
   }
 })
