@@ -74,11 +74,10 @@ t.teardown(() => apache.stop('SIGKILL'))
 const admin = await kafkaAt(t, apache.bootstrapServers)
 let runs = 0
 
-/** Kafka also logs IDEMPOTENT_WRITE for a producer that it then admits because of a topic. */
 const denialsOf = (user: string): readonly string[] =>
   readFileSync(join(directory, 'server.log'), 'utf8')
     .split('\n')
-    .filter((line) => line.includes(`User:${user} is Denied`) && !line.includes('IDEMPOTENT_WRITE'))
+    .filter((line) => line.includes(`User:${user} is Denied`))
 
 async function createTopics(user: string): Promise<void> {
   for (const name of [`${user}.in`, `${user}.out`]) await admin.createTopic({ name, partitions: 1 })
