@@ -55,7 +55,7 @@ export class SeedSerializer {
         for (const [n, i] of indexes.entries()) records[i] = { ...records[i], [part]: values[n]! }
       } catch (error) {
         if (error instanceof InvalidValueError) {
-          const advice = `To write it without the subject ${subject}, set ${part}Schema to null`
+          const advice = `To write it without the subject ${subject}, set the topic's ${part}Schema to null`
           throw errorAt(at(indexes[error.index]!), `${error.message}. ${advice}`, { cause: error })
         }
         if (error instanceof RegistryError && !(error instanceof RejectedSchemaError)) {

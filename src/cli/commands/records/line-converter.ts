@@ -20,9 +20,13 @@ type Serialize = (inputs: readonly (Buffer | null)[]) => Promise<readonly (Buffe
 const unchanged: Serialize = async (inputs) => inputs
 
 /** Returns a function that throws InvalidValueError with the number of an invalid line. @throws UsageError */
-export async function lineConverter(call: ProduceCall, store: SchemaStore): Promise<ConvertLines> {
+export async function lineConverter(
+  call: ProduceCall,
+  openStore: () => Promise<SchemaStore>,
+): Promise<ConvertLines> {
   const splitter = new LineSplitter(call)
   const headers = headersOf(call)
+  const store = await openStore()
   const hasKeys = splitter.hasKeys || call.isGiven('key')
   const serializeKeys = hasKeys ? await serializerOf(call, store, 'key') : unchanged
   const shared = sharedParts(headers, await keyOf(call, serializeKeys))
