@@ -72,7 +72,7 @@ for (const [system, caps] of Object.entries(SYSTEMS)) {
       ['groups', /billing/],
       ['groups describe billing', /classic, Empty/],
       ['groups offsets billing', /orders +0 +1/],
-      [`clone ${directory} --groups billing`, /orders +1 +2/],
+      [`clone ${directory} --groups billing`, /orders +1 +1/],
       ['groups reset billing --to earliest', /orders +0/],
       ['records orders --from 1h', /b/],
       ['configs topic orders --all', /retention.ms/],

@@ -3,6 +3,7 @@ import t, { type Test } from 'tap'
 import type { BrokerDiagnosis } from '../../../../src/console/clients/routes.js'
 import { startBroker, startCluster } from '../../../../src/index.js'
 import { assertMatch } from '../../../support/assert-match.js'
+import { safeDisconnect } from '../../../support/clients/kafkajs.js'
 import { until } from '../../../support/until.js'
 
 /** Exceeds the time after which a sentence mentions that a consumer has not fetched. */
@@ -32,7 +33,7 @@ async function consume(
   values: string[] = [],
 ): Promise<Consumer> {
   const consumer = kafkaOf(target, 'reader').consumer({ groupId: 'g', maxWaitTimeInMs: 100 })
-  t.teardown(() => consumer.disconnect())
+  t.teardown(safeDisconnect(consumer))
   await consumer.connect()
   await consumer.subscribe({ topic, fromBeginning: true })
   await consumer.run({
