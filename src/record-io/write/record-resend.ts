@@ -12,6 +12,7 @@ import {
   countTopic,
   fixedPartition,
   hasAttempts,
+  misplacedWarnings,
   retryWarnings,
   type TopicCount,
 } from './resend-rules.js'
@@ -72,6 +73,8 @@ class RecordResend {
   #mayHaveChoices = false
   /** The number of unwritten records that count their attempts, as of the last pass. */
   #retryCount = 0
+  /** The number of records whose original partition does not exist in their topic. */
+  #misplacedCount = 0
 
   constructor(
     private readonly selection: ResendSelection,
@@ -102,7 +105,10 @@ class RecordResend {
     const restoreWarnings = await this.#bareLetters.readOriginals(brokers, to)
     await this.#countChoices()
     const input = await RecordImport.readPacked(() => this.#unwritten(earlier))
-    const lastWarnings = retryWarnings(this.#retryCount)
+    const lastWarnings = [
+      ...misplacedWarnings(this.#misplacedCount),
+      ...retryWarnings(this.#retryCount),
+    ]
     const warnings = [...restoreWarnings, ...(await this.#check(input)), ...lastWarnings]
     const write: ResendPlan['write'] = async (producer, advise, guard) => {
       const identify = producer.identify.bind(producer)
@@ -168,6 +174,7 @@ class RecordResend {
   async *#unwritten(earlier: WriteProgress): AsyncGenerator<TopicRows> {
     const nextTurn = this.#roundRobin.turns()
     this.#retryCount = 0
+    this.#misplacedCount = 0
     for await (const each of this.selection.read()) {
       const selected = this.#bareLetters.restored(each)
       for (const [topic, rows] of this.#route(selected, nextTurn, earlier)) {
@@ -202,6 +209,7 @@ class RecordResend {
       if (earlier?.hasWritten(topic, partition, source, offset)) continue
       records.setPartition(row, partition)
       if (letter && hasAttempts(letter)) this.#retryCount++
+      if (origin?.topic === topic && (origin.partition ?? 0) >= partitions) this.#misplacedCount++
       const rows = byTopic.get(topic)
       if (rows === undefined) byTopic.set(topic, [row])
       else rows.push(row)

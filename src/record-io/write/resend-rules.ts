@@ -1,5 +1,6 @@
 // The partitions and warnings of records that are produced again, with or without edits.
 
+import { counted } from '../../util/format.js'
 import { ATTEMPTS_HEADER, type Origin } from './dead-letter-headers.js'
 import type { RecordContent } from './packed-records.js'
 
@@ -41,4 +42,12 @@ export const topicCounts = (counts: ReadonlyMap<string, number>): TopicCount[] =
 
 export function countTopic(counts: Map<string, number>, topic: string): void {
   counts.set(topic, (counts.get(topic) ?? 0) + 1)
+}
+
+/** @param count the number of records whose original partition does not exist */
+export function misplacedWarnings(count: number): string[] {
+  if (count === 0) return []
+  return [
+    `The original partition of ${counted(count, 'record')} does not exist, so the key selects another one, which can differ from that of the key's other records`,
+  ]
 }

@@ -105,3 +105,9 @@ t.test('a denied request names its user, and the ACL in the remedy allows it', a
   ])
   t.strictSame(await register(parse(problems[0]!.remedy.match(/(?<=`)- [^`]+/)![0])), [])
 })
+
+t.test('a successful registry request leaves the hint about the bootstrap address', async (t) => {
+  await using broker = await startBroker({ schemaRegistry: true })
+  await fetch(`${broker.schemaRegistry!.url}/subjects`)
+  assertMatch(t, (await diagnoseLater(broker)).hints, [{ text: /has sent a Kafka request/ }])
+})

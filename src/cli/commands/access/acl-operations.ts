@@ -47,6 +47,15 @@ export async function removeAcls(call: AclCall): Promise<CommandOutput> {
   return withAuthorizer(call, async (client) => {
     const acls = await matching(client, filters)
     await deleteAcls(client, filters)
+    const left = call.isGiven('pattern') ? [] : await matching(client, filtersOf(call, 'any'))
+    // The deletion can take a moment to reach this broker.
+    const others = left.filter(
+      ({ resourcePatternType }) => resourcePatternType === aclCode('patternType', 'prefixed'),
+    )
+    if (others.length > 0 && NAMED_RESOURCES.some(call.isGiven))
+      call.notify(
+        `${counted(others.length, 'prefixed ACL')} with that name remained. To delete those too, add --pattern any`,
+      )
     return changeOutput('deleted', acls)
   })
 }

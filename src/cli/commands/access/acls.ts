@@ -77,7 +77,7 @@ export const aclCommands: readonly CommandForm[] = [
   }),
   withOptions({
     words: 'acls delete',
-    help: "Delete the ACLs that 'samsa acls' lists with the same options",
+    help: 'Delete the matching ACLs; a resource name selects only literal ones, unless you add --pattern',
     options: aclOptions,
     ...spellings,
     run: async (call) => (await operations()).removeAcls(call),

@@ -13,8 +13,14 @@ export function CreateTopic({ onClose }: { onClose: () => void }) {
   const create = async () => {
     await post('api/topics', {
       name: name.trim(),
-      partitions: parseOptionalInteger('Partitions', partitions, { min: 1, max: 2 ** 31 - 1 }),
-      replicas: parseOptionalInteger('Replication factor', replicas, { min: 1, max: 2 ** 15 - 1 }),
+      partitions: parseOptionalInteger('Partitions', unlessDefault(partitions), {
+        min: 1,
+        max: 2 ** 31 - 1,
+      }),
+      replicas: parseOptionalInteger('Replication factor', unlessDefault(replicas), {
+        min: 1,
+        max: 2 ** 15 - 1,
+      }),
       ...(isCompacted ? { configs: { 'cleanup.policy': 'compact' } } : {}),
     })
     navigate(linkTo(['topics', name.trim()]))
@@ -47,3 +53,6 @@ export function CreateTopic({ onClose }: { onClose: () => void }) {
     </Dialog>
   )
 }
+
+/** As in Kafka's requests, -1 selects the broker's default. */
+const unlessDefault = (text: string): string => (text.trim() === '-1' ? '' : text)

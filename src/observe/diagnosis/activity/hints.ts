@@ -1,7 +1,7 @@
 import { addressText } from '../../../env/net/address-text.js'
 import { formatDuration, listed, plural } from '../../../util/format.js'
 import { groupBy } from '../../../util/group-by.js'
-import { hasRegistryClient } from '../checks/registry.js'
+import { hasRegistryClient, hasRegistryFailure } from '../checks/registry.js'
 import { type Evidence, PROBLEM_MS } from '../evidence/evidence.js'
 import { knownLag } from '../evidence/group-lag.js'
 import { COMMAND_CLIENT_ID, clientName } from '../evidence/history-view.js'
@@ -49,9 +49,10 @@ export function hintsFor(
   if (applications.length > 0)
     return HINTS.flatMap((hint) => hint({ ...context, applications, idle, addresses }) ?? [])
   // An application can fail at the schema registry before it connects to a broker.
-  if (hasRegistryClient(context.evidence)) return []
+  if (hasRegistryFailure(context.evidence)) return []
+  const request = hasRegistryClient(context.evidence) ? 'a Kafka request' : 'a request'
   const hasCommand = context.clients.some(({ run }) => run.role !== 'other')
-  const text = `No client${hasCommand ? ' except the samsa command' : ''} has sent a request in the last ${formatDuration(PROBLEM_MS)}. Usual causes: its bootstrap address is not ${addresses}; a producer exits before \`flush()\`; or a consumer is never started or polled. ${CONTAINER}`
+  const text = `No client${hasCommand ? ' except the samsa command' : ''} has sent ${request} in the last ${formatDuration(PROBLEM_MS)}. Usual causes: its bootstrap address is not ${addresses}; a producer exits before \`flush()\`; or a consumer is never started or polled. ${CONTAINER}`
   return [{ text, clients: [], groups: [], topics: [] }]
 }
 

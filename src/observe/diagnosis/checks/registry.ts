@@ -57,6 +57,9 @@ const denialText = (denial: RegistryDenial): string =>
 export const hasRegistryClient = ({ histories = [], nowMs }: Evidence): boolean =>
   histories.some(({ registry }) => nowMs - registry.lastMs < PROBLEM_MS)
 
+export const hasRegistryFailure = (evidence: Evidence): boolean =>
+  failuresOf(evidence).some(({ lastMs }) => evidence.nowMs - lastMs < PROBLEM_MS)
+
 /** Newest first. */
 const failuresOf = ({ histories = [], sinceMs = -Infinity }: Evidence): RegistryFailure[] =>
   histories

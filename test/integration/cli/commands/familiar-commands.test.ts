@@ -288,6 +288,7 @@ t.test('lists of ACL options are trimmed, and a deletion reads a name as literal
   const other = 'User:a ALLOW READ TOPIC y LITERAL *'
   t.equal(await piped('acls delete -p a -t x'), 'deleted 1 ACL for User:a')
   t.strictSame(await rows(), [prefixed, other])
+  t.match(notices.splice(0).join(), /^1 prefixed ACL with that name remained.* --pattern any$/)
   t.match(await piped('acls -t x'), /PREFIXED/, 'a list has every pattern type')
   t.equal(await piped('acls delete -p a -t x --pattern any'), 'deleted 1 ACL for User:a')
   t.strictSame(await rows(), [other])

@@ -95,7 +95,9 @@ t.test('a key selects the partition only if the original one does not apply', as
   await send(broker, 'dlt', messages)
   const placesIn = async (topic: string) =>
     (await broker.topic(topic).records()).map(({ value, partition }) => `${value} to ${partition}`)
-  t.strictSame(await resend(broker), ['resent 3 to orders'])
+  const [warning, ...result] = await resend(broker)
+  t.match(warning, /original partition of 1 record does not exist/)
+  t.strictSame(result, ['resent 3 to orders'])
   t.strictSame(await placesIn('orders'), ['from 0 to 0', 'from 1 to 1', 'from 3 to 2'])
   await resend(broker, '--to', 'other')
   t.strictSame(await placesIn('other'), ['from 0 to 2', 'from 1 to 2', 'from 3 to 2'])
