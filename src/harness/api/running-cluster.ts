@@ -7,7 +7,8 @@ export interface ClusterBroker {
   readonly nodeId: number
   /** The address for clients, as `host:port`. */
   readonly address: string
-  readonly state: 'running' | 'paused' | 'stopped'
+  /** A broker has `failed` after a fatal error, such as a full disk. Stop it and start it again. */
+  readonly state: 'running' | 'paused' | 'stopped' | 'failed'
   /** Performs a controlled shutdown and keeps the data. Resolves when the other brokers have seen it. */
   stop(): Promise<void>
   /** Stops the broker without a controlled shutdown, as if its process were killed. */

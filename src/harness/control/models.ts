@@ -206,11 +206,14 @@ export const Rebalanced = object({ members: integer('Number of members.') })
 export const Evicted = object({ members: integer('Number of removed members.') })
 export const Redelivered = object({ partitions: integer('Number of affected partitions.') })
 
-const BROKER_STATES = ['running', 'paused', 'stopped'] as const
+const BROKER_STATES = ['running', 'paused', 'stopped', 'failed'] as const
 export const BrokerModel = object({
   nodeId: integer(),
   address: text('The host:port for clients.'),
-  state: oneOf(BROKER_STATES, 'A paused broker neither receives nor sends data.'),
+  state: oneOf(
+    BROKER_STATES,
+    'A paused broker neither receives nor sends data. A failed one needs a stop and a start.',
+  ),
 })
 export const Brokers = object({ brokers: list(BrokerModel) })
 

@@ -226,3 +226,22 @@ t.test('waitForInSync does not trust the old metadata of a broker that has retur
   const { topics } = await client.request('Metadata', 9, metadataBody([TOPIC]))
   t.strictSame(topics[0].partitions[0].isrNodes.toSorted(), [0, 1, 2])
 })
+
+t.test('a broker with a fatal error is failed until it restarts', async (t) => {
+  await using cluster = await startCluster({ controlPort: 0 })
+  const orders = await cluster.createTopic(TOPIC, { partitions: 1, replicas: 1 })
+  const leader = await cluster.waitForLeader(TOPIC, 0)
+  const states = async () => {
+    const response = await fetch(`${cluster.controlUrl}/brokers`)
+    const { brokers } = (await response.json()) as { brokers: { state: string }[] }
+    return [leader.state, brokers[leader.nodeId]!.state]
+  }
+  cluster.faults.diskFull({ broker: leader.nodeId })
+  await t.rejects(orders.produce({ value: 'a' }))
+  await until(() => leader.state !== 'running')
+  t.strictSame(await states(), ['failed', 'failed'])
+  await cluster.faults.clear()
+  await leader.stop()
+  await leader.start()
+  t.strictSame(await states(), ['running', 'running'])
+})

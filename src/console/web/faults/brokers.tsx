@@ -13,7 +13,7 @@ const POLL_MS = 1000
 interface Broker {
   readonly nodeId: number
   readonly address: string
-  readonly state: 'running' | 'paused' | 'stopped'
+  readonly state: 'running' | 'paused' | 'stopped' | 'failed'
 }
 
 /** Starts, stops and isolates brokers. */
@@ -90,7 +90,7 @@ function BrokerLine({
           Resume
         </button>
       )}
-      {state === 'running' && (
+      {(state === 'running' || state === 'failed') && (
         <>
           <button
             type="button"
