@@ -65,6 +65,7 @@ const COMPUTED: readonly string[] = [
   ...ROW_OPTIONS.map(flagOf),
   ...['key', 'value'].flatMap((part) => [
     `${part}-schema`,
+    `${part}-subject`,
     `${part}-version`,
     `${part}-message`,
     `renumber-${part}s`,
