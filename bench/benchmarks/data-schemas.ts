@@ -1,13 +1,13 @@
 // The tasks of the benchmark `data` that read Avro and Protobuf.
 
 import { readFileSync, writeFileSync } from 'node:fs'
-import { fileURLToPath } from 'node:url'
+import { resolve } from 'node:path'
 import { shellQuote } from '../../src/util/shell-quote.js'
 import type { Figures } from '../support/report.js'
 import { requireLines, time } from '../support/shell.js'
 import type { KcatTasks } from './data-kcat.js'
 
-const SCRIPT = fileURLToPath(new URL('../support/baselines/decode-values.cjs', import.meta.url))
+const SCRIPT = resolve('bench/support/baselines/decode-values.cjs')
 const PROTO = `syntax = "proto3";
 message Event { int64 id = 1; string customer = 2; string status = 3; double total = 4; string at = 5; }`
 const WANTED_ID = 777
