@@ -1,3 +1,8 @@
+export type { Logger } from './env/logger.js'
+export type { ApiName } from './protocol/api-keys.js'
+export type { ErrorName } from './protocol/errors.js'
+export { KafkaError } from './protocol/errors.js'
+export type { NameSelector } from './protocol/name-matcher.js'
 export type {
   GroupDescription,
   GroupMemberView,
@@ -14,27 +19,24 @@ export type {
   ShareRecordView,
   TopicView,
   TransactionView,
-} from './admin/views.js'
-export type { Logger } from './env/logger.js'
+} from './tools/admin/views.js'
+export type { ClientWarning } from './tools/diagnostics/diagnosis/checks/warnings/client-warning.js'
+export type { HttpSelector } from './tools/diagnostics/http-selector.js'
 export type {
-  Exploration,
-  ExploreCaveat,
-  ExploreDisturbance,
-  ExploreDoubt,
-  ExploreFailure,
-  ExploreGap,
-  ExploreOptions,
-  ExploreSuspicion,
-  ExploreSymptom,
-  ExploreTrial,
-} from './explore/exploration.js'
+  Journal,
+  JournalEntry,
+  JournalError,
+  JournalFilter,
+  JournalOutcome,
+  JournalReason,
+} from './tools/diagnostics/journal-entry.js'
 export type {
   ClientOptions,
   JavaOptions,
   KafkajsOptions,
   LibrdkafkaOptions,
   PlatformaticOptions,
-} from './harness/api/client-options.js'
+} from './tools/embedded/api/client-options.js'
 export type {
   AssignmentExpectation,
   CommitExpectation,
@@ -42,7 +44,7 @@ export type {
   IdleOptions,
   ProcessedOptions,
   WaitOptions,
-} from './harness/api/expectations.js'
+} from './tools/embedded/api/expectations.js'
 export type {
   ResetOptions,
   RunningBroker,
@@ -56,13 +58,13 @@ export type {
   TestScope,
   TopicOptions,
   TopicSchemas,
-} from './harness/api/running-broker.js'
-export type { ClusterBroker, RunningCluster } from './harness/api/running-cluster.js'
+} from './tools/embedded/api/running-broker.js'
+export type { ClusterBroker, RunningCluster } from './tools/embedded/api/running-cluster.js'
 export {
   SkippedRecordsError,
   TestWarningsError,
   WaitTimeoutError,
-} from './harness/checks/errors.js'
+} from './tools/embedded/checks/errors.js'
 export type {
   ApiSelector,
   DiskOperation,
@@ -73,67 +75,72 @@ export type {
   FaultSelectors,
   FaultSpec,
   FaultTriggers,
-} from './harness/faults/fault-spec.js'
+} from './tools/embedded/faults/fault-spec.js'
 export type {
   EvictedMembers,
   Fault,
   Faults,
   LockedRecords,
   RedeliveredRecords,
-} from './harness/faults/faults.js'
-export type { BrokerClock, Duration } from './harness/nodes/logical-clock.js'
-export type { ClientIdentity, SaslMechanism } from './harness/nodes/security/client-access.js'
+} from './tools/embedded/faults/faults.js'
+export type { BrokerClock, Duration } from './tools/embedded/nodes/logical-clock.js'
+export type {
+  ClientIdentity,
+  SaslMechanism,
+} from './tools/embedded/nodes/security/client-access.js'
 export type {
   AclBinding,
   AclFilter,
   AclOperationName,
   AclPattern,
   AclRule,
-} from './harness/options/acl-rule.js'
-export type { Isolation, LinkOptions } from './harness/options/link-options.js'
-export type { NeededAcls, NeededAclsQuery, NeededResource } from './harness/options/needed-acls.js'
-export type { ProfileName } from './harness/options/profiles.js'
+} from './tools/embedded/options/acl-rule.js'
+export type { Isolation, LinkOptions } from './tools/embedded/options/link-options.js'
+export type {
+  NeededAcls,
+  NeededAclsQuery,
+  NeededResource,
+} from './tools/embedded/options/needed-acls.js'
+export type { ProfileName } from './tools/embedded/options/profiles.js'
 export type {
   Acls,
   SecurityOptions,
   TlsOptions,
   Users,
-} from './harness/options/security-options.js'
+} from './tools/embedded/options/security-options.js'
 export type {
   BrokerOptions,
   ClusterOptions,
   JournalOptions,
-} from './harness/options/start-options.js'
-export type { GenerateSeed } from './harness/seed/generate-seed.js'
-export type { SchemaSeed, SubjectSeed } from './harness/seed/schema-seed.js'
+} from './tools/embedded/options/start-options.js'
+export type { GenerateSeed } from './tools/embedded/seed/generate-seed.js'
+export type { SchemaSeed, SubjectSeed } from './tools/embedded/seed/schema-seed.js'
 export type {
   GroupSeed,
   Seed,
   SeededTransaction,
   TopicRecordSeed,
   TopicSeed,
-} from './harness/seed/seed.js'
-export type { TemplateSeed } from './harness/seed/template-seed.js'
-export type { BrokerSnapshot } from './harness/snapshot/snapshot.js'
-export type { ClientWarning } from './observe/diagnosis/checks/warnings/client-warning.js'
-export type { HttpSelector } from './observe/http-selector.js'
+} from './tools/embedded/seed/seed.js'
+export type { TemplateSeed } from './tools/embedded/seed/template-seed.js'
+export type { BrokerSnapshot } from './tools/embedded/snapshot/snapshot.js'
 export type {
-  Journal,
-  JournalEntry,
-  JournalError,
-  JournalFilter,
-  JournalOutcome,
-  JournalReason,
-} from './observe/journal-entry.js'
-export type { ApiName } from './protocol/api-keys.js'
-export type { ErrorName } from './protocol/errors.js'
-export { KafkaError } from './protocol/errors.js'
-export type { NameSelector } from './protocol/name-matcher.js'
-export type { RowOptions } from './record-io/read/row-options.js'
-export type { RecordSeed } from './record-io/values/record-seed.js'
-export type { SeedValue } from './record-io/values/seed-value.js'
-export { explore } from './testing/explore.js'
+  Exploration,
+  ExploreCaveat,
+  ExploreDisturbance,
+  ExploreDoubt,
+  ExploreFailure,
+  ExploreGap,
+  ExploreOptions,
+  ExploreSuspicion,
+  ExploreSymptom,
+  ExploreTrial,
+} from './tools/explore/exploration.js'
+export { explore } from './tools/library/explore.js'
 export {
   startBroker,
   startCluster,
-} from './testing/start.js'
+} from './tools/library/start.js'
+export type { RowOptions } from './tools/record-io/read/row-options.js'
+export type { RecordSeed } from './tools/record-io/values/record-seed.js'
+export type { SeedValue } from './tools/record-io/values/seed-value.js'

@@ -5,14 +5,13 @@ import t from 'tap'
 // The sources, also when this file runs compiled from build/test.
 const root = new URL(import.meta.url.includes('/build/test/') ? '../..' : '..', import.meta.url)
 
-/** A folder of src may import only itself and the folders listed before it. */
-const FOLDERS = [
+/** The folders that a running node needs. Each may import only itself and those listed before it. */
+const BROKER = [
   'util',
   'env',
   'protocol',
   'network',
   'client',
-  'http',
   'storage',
   'raft',
   'metadata',
@@ -21,24 +20,37 @@ const FOLDERS = [
   'coordinator',
   'broker',
   'node',
-  'traffic',
+]
+/** The folders of src/tools, which follow those of the broker. */
+const TOOLS = [
+  'http',
+  'protocol-reference',
+  'cluster-client',
+  'capture',
   'admin',
-  'observe',
+  'diagnostics',
   'schema-registry',
   'record-io',
-  'operations',
-  'harness',
+  'embedded',
   'console',
   'labs',
   'playground',
   'explore',
   'cli',
-  'testing',
+  'library',
 ]
+const FOLDERS = [...BROKER, ...TOOLS]
 /** The same rule for subfolders. The files of the parent folder itself come last. */
 const SUBFOLDERS: Record<string, readonly string[]> = {
-  'src/observe/diagnosis': ['evidence', 'rules', 'checks', 'activity', 'topic-clients', 'report'],
-  'src/harness': [
+  'src/tools/diagnostics/diagnosis': [
+    'evidence',
+    'rules',
+    'checks',
+    'activity',
+    'topic-clients',
+    'report',
+  ],
+  'src/tools/embedded': [
     'checks',
     'seed',
     'faults',
@@ -50,8 +62,8 @@ const SUBFOLDERS: Record<string, readonly string[]> = {
     'api',
     'control',
   ],
-  'src/harness/nodes': ['security'],
-  'src/cli': [
+  'src/tools/embedded/nodes': ['security'],
+  'src/tools/cli': [
     'terminal',
     'parsing',
     'discovery',
@@ -59,11 +71,11 @@ const SUBFOLDERS: Record<string, readonly string[]> = {
     'exec',
     'storage',
     'context',
-    'tools',
+    'kafka-tools',
     'commands',
   ],
-  'src/cli/start': ['image', 'options', 'security'],
-  'src/cli/commands': [
+  'src/tools/cli/start': ['image', 'options', 'security'],
+  'src/tools/cli/commands': [
     'common',
     'access',
     'cluster',
@@ -86,10 +98,10 @@ const RESTRICTED_IMPORTS: Record<string, readonly string[]> = {
   http: ['util', 'protocol', 'env'],
 }
 /** The entry points: no other folder imports them, and index.ts does not import the CLI. */
-const ENTRY_POINTS = ['playground', 'cli', 'testing']
+const ENTRY_POINTS = ['playground', 'cli', 'library']
 
 /** User interfaces, which run in a browser. */
-const WEB_PAGES = /^src\/(console|playground)\/web\//
+const WEB_PAGES = /^src\/tools\/(console|playground)\/web\//
 
 const MAX_FUNCTION_LINES = 70
 
@@ -97,7 +109,7 @@ const MAX_FUNCTION_LINES = 70
 const LONG_FUNCTIONS: Record<string, string> = {}
 /** Files outside src/env that may access the system, and why. */
 const SYSTEM_ACCESS_EXCEPTIONS: Record<string, string> = {
-  'src/cli/terminal/terminal.ts': 'writes the output of the CLI',
+  'src/tools/cli/terminal/terminal.ts': 'writes the output of the CLI',
 }
 
 const filesOf = (folder: string): string[] =>
@@ -139,7 +151,27 @@ function importsOf(file: string): Import[] {
 }
 
 const imports = sources.flatMap(importsOf)
-const folderOf = (file: string) => file.split('/')[1]!
+const isTool = (file: string) => file.startsWith('src/tools/')
+const folderOf = (file: string) => file.split('/')[isTool(file) ? 2 : 1]!
+
+t.test('the broker imports no tool', async (t) => {
+  const violations = imports.filter(({ from, to }) => {
+    return from !== 'src/index.ts' && !isTool(from) && isTool(to)
+  })
+  t.strictSame(violations, [])
+})
+
+t.test('a folder is outside src/tools only if a node needs it', async (t) => {
+  const needed = new Set(sources.filter((file) => folderOf(file) === 'node'))
+  for (const file of needed) {
+    for (const { to } of code.has(file) ? importsOf(file) : []) needed.add(to)
+  }
+  const foldersOf = (files: string[]) => [...new Set(files.map(folderOf))].sort()
+  const outside = sources.filter((file) => !isTool(file) && file !== 'src/index.ts')
+  t.strictSame(foldersOf([...needed]), BROKER.toSorted())
+  t.strictSame(foldersOf(outside), BROKER.toSorted())
+  t.strictSame(foldersOf(sources.filter(isTool)), TOOLS.toSorted())
+})
 
 t.test('a folder imports only from earlier layers', async (t) => {
   const violations = imports.filter(({ from, to }) => {

@@ -1,6 +1,6 @@
 import { createReadStream, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { MessagePage } from '../../src/console/topics/message-page.js'
+import type { MessagePage } from '../../src/tools/console/topics/message-page.js'
 import { spawnTool } from '../../test/support/apache-kafka/apache-kafka.js'
 import { freePort } from '../../test/support/ports.js'
 import type { Benchmark } from '../support/benchmark.js'

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { buildBatch, CompressionType } from '../../src/protocol/records/index.js'
-import { framed } from '../../src/schema-registry/decoding/framing.js'
+import { framed } from '../../src/tools/schema-registry/decoding/framing.js'
 import { freePorts } from '../../test/support/ports.js'
 import type { Benchmark } from '../support/benchmark.js'
 import { CONNECTIONS, connectionsTo, saturate } from '../support/load/loads.js'

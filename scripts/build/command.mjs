@@ -3,24 +3,24 @@ import { readFileSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
 import { build } from 'esbuild'
 
-/** Targets of `import()` that the client bundle omits. `src/cli/client-bundle.ts` lists its commands. */
+/** Targets of `import()` that the client bundle omits. `src/tools/cli/client-bundle.ts` lists its commands. */
 const OMITTED_FROM_CLIENT = [
-  'src/cli/start/start.js',
-  'src/cli/exec/exec.js',
-  'src/cli/start/options/container.js',
-  'src/cli/commands/traffic/decode/',
-  'src/cli/terminal/log.js',
-  'src/cli/commands/labs/playground-site.js',
-  'src/cli/commands/init/init.js',
-  'src/cli/commands/clone/clone.js',
-  'src/cli/commands/local/up/',
-  'src/cli/storage/',
-  'src/cli/commands/traffic/open-tap.js',
-  'src/cli/tools/run.js',
-  'src/cli/tools/server-start.js',
-  'src/console/',
-  'src/explore/',
-  'src/labs/',
+  'src/tools/cli/start/start.js',
+  'src/tools/cli/exec/exec.js',
+  'src/tools/cli/start/options/container.js',
+  'src/tools/cli/commands/traffic/decode/',
+  'src/tools/cli/terminal/log.js',
+  'src/tools/cli/commands/labs/playground-site.js',
+  'src/tools/cli/commands/init/init.js',
+  'src/tools/cli/commands/clone/clone.js',
+  'src/tools/cli/commands/local/up/',
+  'src/tools/cli/storage/',
+  'src/tools/cli/commands/traffic/open-tap.js',
+  'src/tools/cli/kafka-tools/run.js',
+  'src/tools/cli/kafka-tools/server-start.js',
+  'src/tools/console/',
+  'src/tools/explore/',
+  'src/tools/labs/',
 ]
 
 /** @returns {import('esbuild').Plugin} */
@@ -40,7 +40,7 @@ const omitFromClient = (root) => ({
 async function buildBundle(common, folder, name, plugins = []) {
   const result = await build({
     ...common,
-    entryPoints: { [name]: 'src/cli/command.ts' },
+    entryPoints: { [name]: 'src/tools/cli/command.ts' },
     plugins,
     outdir: join(folder, 'cli'),
     // The hash is the key of the compile cache. It also keeps a running process from reading a newer build's map.
@@ -86,7 +86,7 @@ export async function buildCommand(common, folder, environment) {
   }
   const launcher = await build({
     ...common,
-    entryPoints: ['src/cli/launcher.ts'],
+    entryPoints: ['src/tools/cli/launcher.ts'],
     // Node loads CommonJS faster than an ES module.
     outfile: join(folder, 'cli.cjs'),
     format: 'cjs',

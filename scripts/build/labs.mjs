@@ -5,7 +5,7 @@ import { build } from 'esbuild'
 
 /** Loads the course, and returns the console's list of labs as JSON. */
 export async function listLabs(root) {
-  const entry = resolve(root, 'src/labs/index.ts')
+  const entry = resolve(root, 'src/tools/labs/index.ts')
   const { outputFiles } = await build({
     entryPoints: [entry],
     bundle: true,

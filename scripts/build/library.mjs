@@ -100,7 +100,7 @@ async function writeChunk({ path, text }) {
 function writeManifest({ outputs }, file) {
   const paths = Object.keys(outputs)
   const entry = paths.find((path) => outputs[path].entryPoint === ENTRY)
-  const core = paths.find((path) => 'src/testing/start.ts' in outputs[path].inputs)
+  const core = paths.find((path) => 'src/tools/library/start.ts' in outputs[path].inputs)
   const idOf = (path) => `'./${basename(path)}'`
   const lines = [
     'module.exports = {',

@@ -4,7 +4,7 @@ import { gzipSync } from 'node:zlib'
 import { build } from 'esbuild'
 import { listLabs } from './labs.mjs'
 
-const SOURCES = 'src/console/web'
+const SOURCES = 'src/tools/console/web'
 
 /**
  * The esbuild options for code that runs in a browser.

@@ -7,7 +7,7 @@ import { noticesOf } from './notices.mjs'
 import { BROWSER_OPTIONS } from './page.mjs'
 import { embedZstd, ZSTD_METAFILE } from './worker.mjs'
 
-const WEB = 'src/playground/web'
+const WEB = 'src/tools/playground/web'
 /** The file from which the package and the executable serve the site. */
 export const PLAYGROUND_ASSET = 'samsa-playground.json'
 
@@ -38,7 +38,7 @@ export async function bundlePlayground(root) {
   const common = { ...BROWSER_OPTIONS, absWorkingDir: resolve(root), format: 'iife' }
   const engine = await build({
     ...common,
-    entryPoints: ['src/playground/engine/worker.ts'],
+    entryPoints: ['src/tools/playground/engine/worker.ts'],
     inject: ['src/env/browser/globals.ts'],
     plugins: [browserEnv(root)],
     define: {
@@ -57,7 +57,7 @@ export async function bundlePlayground(root) {
   return {
     ...Object.fromEntries(page.outputFiles.map(({ path, text }) => [basename(path), text])),
     'index.html': read(`${WEB}/index.html`),
-    'icon.svg': read('src/console/web/icon.svg'),
+    'icon.svg': read('src/tools/console/web/icon.svg'),
     'LICENSE.txt': read('LICENSE'),
     'THIRD-PARTY-LICENSES.txt': noticesOf(root, [engine.metafile, page.metafile, ZSTD_METAFILE]),
   }

@@ -6,9 +6,9 @@ import { build } from 'esbuild'
 /** The entry points of worker threads, by the constant that holds each bundle in the sources. */
 const WORKERS = {
   SAMSA_WORKER: 'src/node/worker.ts',
-  SAMSA_SCHEMA_WORKER: 'src/schema-registry/worker.ts',
-  SAMSA_SEED_WORKER: 'src/harness/seed/worker.ts',
-  SAMSA_GENERATOR_WORKER: 'src/console/schemas/generator-worker.ts',
+  SAMSA_SCHEMA_WORKER: 'src/tools/schema-registry/worker.ts',
+  SAMSA_SEED_WORKER: 'src/tools/embedded/seed/worker.ts',
+  SAMSA_GENERATOR_WORKER: 'src/tools/console/schemas/generator-worker.ts',
 }
 
 const ZSTD_ENCODER = 'node_modules/@bokuweb/zstd-wasm/dist/common/zstd.wasm'

@@ -4,8 +4,12 @@
 // `<!-- begin common options: topics -->` selects the options that all of a command's subcommands have.
 // The text up to `<!-- end -->` is replaced.
 
-import { type CommandSyntax, type OptionSyntax, optionHelp } from '../../src/cli/parsing/parser.js'
-import { COMMAND_NAMES, loadDefinition } from '../../src/cli/program.js'
+import {
+  type CommandSyntax,
+  type OptionSyntax,
+  optionHelp,
+} from '../../src/tools/cli/parsing/parser.js'
+import { COMMAND_NAMES, loadDefinition } from '../../src/tools/cli/program.js'
 import { groupBy } from '../../src/util/group-by.js'
 
 const SECTION = /^(<!-- begin (commands|common options): (.+) -->\n)[\s\S]*?^(<!-- end -->)$/gm

@@ -1,8 +1,11 @@
 // Generates docs/troubleshooting/problems.md from the rules of the diagnosis.
-import { CLIENT_SETTINGS } from '../../src/observe/diagnosis/rules/remedies/client-settings.js'
-import { type RemedyFacts, writeRemedy } from '../../src/observe/diagnosis/rules/remedies/remedy.js'
-import type { Rule } from '../../src/observe/diagnosis/rules/rule.js'
-import { RULES } from '../../src/observe/diagnosis/rules/rules.js'
+import { CLIENT_SETTINGS } from '../../src/tools/diagnostics/diagnosis/rules/remedies/client-settings.js'
+import {
+  type RemedyFacts,
+  writeRemedy,
+} from '../../src/tools/diagnostics/diagnosis/rules/remedies/remedy.js'
+import type { Rule } from '../../src/tools/diagnostics/diagnosis/rules/rule.js'
+import { RULES } from '../../src/tools/diagnostics/diagnosis/rules/rules.js'
 
 const HEAD = `# Problems and notes
 

@@ -26,7 +26,7 @@ export async function bundleCommand(root, outfile, noticesFile) {
   ])
   const { metafile, outputFiles } = await build({
     absWorkingDir: root,
-    entryPoints: ['src/cli/main.ts'],
+    entryPoints: ['src/tools/cli/main.ts'],
     // Never written there. The source map's paths are relative to this file.
     outfile: 'command.js',
     write: false,

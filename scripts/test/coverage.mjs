@@ -16,7 +16,7 @@ export function reportCoverage() {
     '--all',
     '--src=build/src',
     '--include=build/src/**',
-    '--exclude=build/src/console/web/**',
+    '--exclude=build/src/tools/console/web/**',
     `--temp-directory=${COVERAGE_DATA}`,
     `--reports-dir=${COVERAGE}`,
     '--reporter=json-summary',
@@ -33,12 +33,13 @@ export function reportCoverage() {
     const segments = relative('.', file).split(sep)
     // A file that only declares types compiles to nothing, so it does not map back to src/.
     if (segments[0] !== 'src') continue
-    for (const folder of [segments.slice(0, -1).slice(0, 2).join('/'), 'total']) {
+    const depth = segments[1] === 'tools' ? 3 : 2
+    for (const folder of [segments.slice(0, -1).slice(0, depth).join('/'), 'total']) {
       folders.set(folder, [...(folders.get(folder) ?? []), summary])
     }
   }
   const printRow = (name, cells) =>
-    console.log(name.padEnd(22) + cells.map((cell) => `${cell}`.padStart(11)).join(''))
+    console.log(name.padEnd(30) + cells.map((cell) => `${cell}`.padStart(11)).join(''))
   printRow('folder', ['files', ...METRICS])
   for (const folder of [...folders.keys()].sort()) {
     const summaries = folders.get(folder)

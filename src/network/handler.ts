@@ -187,10 +187,7 @@ export function releaseResponse(response: unknown): void {
 }
 
 export type HandlerResponse<R> =
-  | R
-  | PooledResponse<R>
-  | typeof NO_RESPONSE
-  | typeof CLOSE_CONNECTION
+  R | PooledResponse<R> | typeof NO_RESPONSE | typeof CLOSE_CONNECTION
 
 export interface HandlerOptions<Request, Response> {
   /**

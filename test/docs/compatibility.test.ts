@@ -5,8 +5,8 @@ import { compatibility } from '../../scripts/docs/compatibility.js'
 import { kafkaSuiteHeadline } from '../../scripts/docs/kafka-suite.js'
 import { problems } from '../../scripts/docs/problems.js'
 import { settings } from '../../scripts/docs/settings.js'
-import { COMMAND_NAMES, loadDefinition, parseCommandLine } from '../../src/cli/program.js'
-import { runCommand } from '../../src/cli/run.js'
+import { COMMAND_NAMES, loadDefinition, parseCommandLine } from '../../src/tools/cli/program.js'
+import { runCommand } from '../../src/tools/cli/run.js'
 
 t.test('COMPATIBILITY.md is up to date (npm run compatibility)', async (t) => {
   t.equal(readFileSync('COMPATIBILITY.md', 'utf8'), await compatibility())

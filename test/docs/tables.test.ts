@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs'
 import { Kafka } from 'kafkajs'
 import t from 'tap'
-import { faultKinds } from '../../src/harness/faults/check-spec.js'
-import { profileProperties } from '../../src/harness/options/profiles.js'
 import { type FaultSpec, startBroker } from '../../src/index.js'
 import { ConfigResourceType } from '../../src/metadata/config/resource.js'
+import { faultKinds } from '../../src/tools/embedded/faults/check-spec.js'
+import { profileProperties } from '../../src/tools/embedded/options/profiles.js'
 import { ControlFixture } from '../support/harness/control/control-fixture.js'
 
 const FAULTS = 'docs/reference/testing/faults.md'

@@ -12,7 +12,9 @@ const sourceOf = (directory: string): string =>
     .map((path) => readFileSync(join(directory, path), 'utf8'))
     .join('\n')
 
-const source = ['src/harness', 'src/observe', 'src/testing'].map(sourceOf).join('\n')
+const source = ['src/tools/embedded', 'src/tools/diagnostics', 'src/tools/library']
+  .map(sourceOf)
+  .join('\n')
 
 t.test('every error class of the test API has an entry', async (t) => {
   const exported = Object.keys(samsa).filter((name) => name.endsWith('Error'))

@@ -3,8 +3,8 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
-import { runCommand } from '../../src/cli/run.js'
-import { runTool as runOwnTool } from '../../src/cli/tools/run.js'
+import { runTool as runOwnTool } from '../../src/tools/cli/kafka-tools/run.js'
+import { runCommand } from '../../src/tools/cli/run.js'
 import {
   type ApacheKafkaOptions,
   configureApacheKafka,

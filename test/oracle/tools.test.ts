@@ -1,7 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
-import { ClusterClient } from '../../src/client/cluster-client.js'
 import { parseAddress } from '../../src/env/net/address-text.js'
 import { systemNetwork } from '../../src/env/net/node-network.js'
 import { systemRandom } from '../../src/env/random.js'
@@ -11,6 +10,7 @@ import {
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponse,
 } from '../../src/protocol/schema/consumer-group-heartbeat.js'
+import { ClusterClient } from '../../src/tools/cluster-client/cluster-client.js'
 import { installApacheKafka, type Tool } from '../support/apache-kafka/apache-kafka.js'
 import { runToolInSharedJvm } from '../support/apache-kafka/shared-jvm.js'
 import { runOwnTool, type ToolRun } from '../support/own-tool.js'

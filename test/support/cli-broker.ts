@@ -1,9 +1,9 @@
-import { parseCommandLine } from '../../src/cli/program.js'
-import { parseStartupTopics } from '../../src/cli/start/image/startup-topics.js'
-import type { StartArguments } from '../../src/cli/start/options/arguments.js'
-import { startBrokerNode } from '../../src/cli/start/start-nodes.js'
 import { type Logger, silentLogger } from '../../src/env/logger.js'
-import type { CliNodeOptions } from '../../src/harness/nodes/broker-parts.js'
+import { parseCommandLine } from '../../src/tools/cli/program.js'
+import { parseStartupTopics } from '../../src/tools/cli/start/image/startup-topics.js'
+import type { StartArguments } from '../../src/tools/cli/start/options/arguments.js'
+import { startBrokerNode } from '../../src/tools/cli/start/start-nodes.js'
+import type { CliNodeOptions } from '../../src/tools/embedded/nodes/broker-parts.js'
 
 export interface CliBrokerOptions extends CliNodeOptions {
   readonly KAFKA_CREATE_TOPICS?: string

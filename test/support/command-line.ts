@@ -1,5 +1,5 @@
 import type { Test } from 'tap'
-import { runCommand } from '../../src/cli/run.js'
+import { runCommand } from '../../src/tools/cli/run.js'
 import { temporaryDirectory } from './teardown.js'
 
 /** Runs samsa commands in this process, with `--json` and a temporary state directory. */

@@ -1,11 +1,11 @@
 // Loads a data file through each entry point, and follows the advice of a refusal as a user would.
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { runCommand } from '../../src/cli/run.js'
-import type { CheckedFile, FileResult } from '../../src/console/topics/import-route.js'
 import { silentLogger } from '../../src/env/logger.js'
 import { startBroker, type TopicSeed } from '../../src/index.js'
-import { flagOf, type RowOptions } from '../../src/record-io/read/row-options.js'
+import { runCommand } from '../../src/tools/cli/run.js'
+import type { CheckedFile, FileResult } from '../../src/tools/console/topics/import-route.js'
+import { flagOf, type RowOptions } from '../../src/tools/record-io/read/row-options.js'
 import { type Teardown, temporaryDirectory } from './teardown.js'
 
 /** The topic that receives all records. */

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Test } from 'tap'
-import { runCommand } from '../../src/cli/run.js'
+import { runCommand } from '../../src/tools/cli/run.js'
 import { until } from './until.js'
 
 /** Tests the common client commands, which must behave the same on samsa and Apache Kafka. */

@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream'
-import { runTool } from '../../src/cli/tools/run.js'
-import type { ToolProcess } from '../../src/cli/tools/tool.js'
+import { runTool } from '../../src/tools/cli/kafka-tools/run.js'
+import type { ToolProcess } from '../../src/tools/cli/kafka-tools/tool.js'
 
 export interface ToolRun {
   readonly code: number

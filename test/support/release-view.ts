@@ -1,5 +1,5 @@
-import { errorsIn } from '../../src/client/response-errors.js'
 import { ApiKey, type ApiName, apiName } from '../../src/protocol/api-keys.js'
+import { errorsIn } from '../../src/tools/cluster-client/response-errors.js'
 import { fetchBody } from './requests/fetch-requests.js'
 import type { Body } from './requests/session.js'
 import { until } from './until.js'

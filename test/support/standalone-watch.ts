@@ -1,9 +1,9 @@
 import type { Clock } from '../../src/env/time/clock.js'
 import type { Exchange, Proceed } from '../../src/network/interceptor.js'
-import { FetchTracker } from '../../src/observe/history/fetch-tracker.js'
-import { FetchWatch } from '../../src/observe/watch/fetch-watch.js'
 import { ApiKey } from '../../src/protocol/api-keys.js'
 import type { FetchRequest } from '../../src/protocol/schema/fetch.js'
+import { FetchTracker } from '../../src/tools/diagnostics/history/fetch-tracker.js'
+import { FetchWatch } from '../../src/tools/diagnostics/watch/fetch-watch.js'
 
 /** A FetchWatch without a broker. It feeds the trackers itself. */
 export class StandaloneWatch extends FetchWatch {

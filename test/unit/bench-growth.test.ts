@@ -2,11 +2,11 @@ import { readFileSync } from 'node:fs'
 import t from 'tap'
 import { CASES, rowNames } from '../../bench/benchmarks/growth/cases.js'
 import { EXCLUSIONS } from '../../bench/benchmarks/growth/exclusions.js'
-import { COMMAND_NAMES, loadDefinition } from '../../src/cli/program.js'
-import { TOOL_NAMES } from '../../src/cli/tools/run.js'
-import { consoleRoutes } from '../../src/console/server/console-handler.js'
-import { controlRoutes } from '../../src/harness/control/control-handler.js'
-import type { ProblemMonitor } from '../../src/observe/diagnosis/report/monitor.js'
+import { TOOL_NAMES } from '../../src/tools/cli/kafka-tools/run.js'
+import { COMMAND_NAMES, loadDefinition } from '../../src/tools/cli/program.js'
+import { consoleRoutes } from '../../src/tools/console/server/console-handler.js'
+import type { ProblemMonitor } from '../../src/tools/diagnostics/diagnosis/report/monitor.js'
+import { controlRoutes } from '../../src/tools/embedded/control/control-handler.js'
 
 async function commands(): Promise<string[]> {
   const definitions = await Promise.all(COMMAND_NAMES.map(loadDefinition))

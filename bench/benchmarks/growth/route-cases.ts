@@ -1,4 +1,4 @@
-import type { SearchPage } from '../../../src/console/search/search-step.js'
+import type { SearchPage } from '../../../src/tools/console/search/search-step.js'
 import {
   ALL,
   type Axis,

@@ -1,4 +1,3 @@
-import { errorsIn } from '../../../src/client/response-errors.js'
 import { ConfigResourceType } from '../../../src/metadata/config/resource.js'
 import { apis } from '../../../src/protocol/apis.js'
 import { decodeResponseFrame, encodeRequestFrame } from '../../../src/protocol/codec/headers.js'
@@ -21,6 +20,7 @@ import {
 } from '../../../src/protocol/schema/list-offsets.js'
 import { MetadataRequest, type MetadataResponse } from '../../../src/protocol/schema/metadata.js'
 import { ProduceRequest, type ProduceResponse } from '../../../src/protocol/schema/produce.js'
+import { errorsIn } from '../../../src/tools/cluster-client/response-errors.js'
 import { RawConnection } from './raw-connection.js'
 
 export const METADATA_VERSION = 12

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { errorsIn } from '../../../src/client/response-errors.js'
 import {
   ListOffsetsRequest,
   type ListOffsetsResponse,
 } from '../../../src/protocol/schema/list-offsets.js'
+import { errorsIn } from '../../../src/tools/cluster-client/response-errors.js'
 import { call } from './requests.js'
 
 /** A baseline server has no offsets. */

@@ -1,16 +1,16 @@
-import { sectionLines } from '../../../src/cli/commands/traffic/decode/lines.js'
 import type { Api } from '../../../src/protocol/apis.js'
 import { requestHeaderVersion, responseHeaderVersion } from '../../../src/protocol/codec/headers.js'
 import type { Versions } from '../../../src/protocol/codec/index.js'
+import { frameSections } from '../../../src/tools/capture/decode/frames.js'
+import type { RequestVersion } from '../../../src/tools/capture/decode/guess.js'
+import { sectionLines } from '../../../src/tools/cli/commands/traffic/decode/lines.js'
 import {
   apiExample,
   apiReference,
   type Example,
   errorReference,
   ruleTitlesOf,
-} from '../../../src/protocol/reference/index.js'
-import { frameSections } from '../../../src/traffic/decode/frames.js'
-import type { RequestVersion } from '../../../src/traffic/decode/guess.js'
+} from '../../../src/tools/protocol-reference/index.js'
 import { fieldTable } from './fields.js'
 import { errorLink, fileOf, prose, table } from './markdown.js'
 import { ruleLink } from './rule-page.js'

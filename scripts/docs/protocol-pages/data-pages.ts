@@ -1,12 +1,12 @@
 import { type AnyMessage, includes } from '../../../src/protocol/codec/index.js'
 import { ErrorCode, type ErrorName } from '../../../src/protocol/errors.js'
+import { explainRequest } from '../../../src/tools/capture/explain/explain.js'
 import {
   apiExample,
   type ErrorReference,
   errorReference,
   messageReference,
-} from '../../../src/protocol/reference/index.js'
-import { explainRequest } from '../../../src/traffic/explain/explain.js'
+} from '../../../src/tools/protocol-reference/index.js'
 import { isEmpty, rangeOf } from './api-page.js'
 import { fieldTable } from './fields.js'
 import { errorHeading, errorLink, prose, table } from './markdown.js'

@@ -3,8 +3,8 @@ import {
   apiReference,
   conversationReference,
   termReference,
-} from '../../../src/protocol/reference/index.js'
-import { otherMessages } from '../../../src/protocol/reference/messages.js'
+} from '../../../src/tools/protocol-reference/index.js'
+import { otherMessages } from '../../../src/tools/protocol-reference/messages.js'
 import { apiPage, rangeOf } from './api-page.js'
 import { errorPage, legacyMessageTable, messageSections, recordBatchTable } from './data-pages.js'
 import { exactlyOncePage } from './exactly-once-page.js'

@@ -1,5 +1,5 @@
-import { ruleReference } from '../../../src/protocol/reference/index.js'
-import type { Rule } from '../../../src/protocol/reference/types.js'
+import { ruleReference } from '../../../src/tools/protocol-reference/index.js'
+import type { Rule } from '../../../src/tools/protocol-reference/types.js'
 import { anchorOf, fileOf, prose, table } from './markdown.js'
 
 export const ruleLink = (title: string): string => `[${title}](rules.md#${anchorOf(title)})`

@@ -1,14 +1,6 @@
 /** Kafka's config types (`org.apache.kafka.common.config.ConfigDef.Type`). */
 export type ConfigType =
-  | 'BOOLEAN'
-  | 'STRING'
-  | 'INT'
-  | 'SHORT'
-  | 'LONG'
-  | 'DOUBLE'
-  | 'LIST'
-  | 'CLASS'
-  | 'PASSWORD'
+  'BOOLEAN' | 'STRING' | 'INT' | 'SHORT' | 'LONG' | 'DOUBLE' | 'LIST' | 'CLASS' | 'PASSWORD'
 
 export type Importance = 'HIGH' | 'MEDIUM' | 'LOW'
 

@@ -6,8 +6,8 @@ import t from 'tap'
 import {
   CLIENT_SETTINGS,
   type SettingNames,
-} from '../../../src/observe/diagnosis/rules/remedies/client-settings.js'
-import { MURMUR2_PARTITIONERS } from '../../../src/observe/diagnosis/rules/remedies/producers.js'
+} from '../../../src/tools/diagnostics/diagnosis/rules/remedies/client-settings.js'
+import { MURMUR2_PARTITIONERS } from '../../../src/tools/diagnostics/diagnosis/rules/remedies/producers.js'
 import { type RunOptions, run } from '../../support/run.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 

@@ -1,6 +1,6 @@
 import t from 'tap'
-import { reportLines } from '../../../src/explore/verdict/report.js'
 import { explore } from '../../../src/index.js'
+import { reportLines } from '../../../src/tools/explore/verdict/report.js'
 import { assertMatch } from '../../support/assert-match.js'
 import { caseNamed, optionsOf } from '../../support/explore-cases.js'
 

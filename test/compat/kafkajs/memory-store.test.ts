@@ -1,7 +1,7 @@
 import kafkajs from 'kafkajs'
 import t, { type Test } from 'tap'
-import { runCommand } from '../../../src/cli/run.js'
 import { startBroker } from '../../../src/index.js'
+import { runCommand } from '../../../src/tools/cli/run.js'
 import { assertMatch } from '../../support/assert-match.js'
 
 const MEBIBYTE = 1024 * 1024

@@ -1,12 +1,12 @@
 import { Kafka, type KafkaConfig } from 'kafkajs'
 import t from 'tap'
-import { openTap } from '../../../src/cli/commands/traffic/open-tap.js'
 import { silentLogger } from '../../../src/env/logger.js'
 import { systemNetwork } from '../../../src/env/net/node-network.js'
 import { preciseNow, systemClock } from '../../../src/env/time/clock.js'
 import { startBroker, startCluster } from '../../../src/index.js'
-import { Capture } from '../../../src/traffic/capture/capture.js'
-import { Tap } from '../../../src/traffic/tap/tap.js'
+import { Capture } from '../../../src/tools/capture/capture.js'
+import { Tap } from '../../../src/tools/capture/tap/tap.js'
+import { openTap } from '../../../src/tools/cli/commands/traffic/open-tap.js'
 import { clientOf, producerOf, readAll, unique } from '../../support/clients/kafkajs.js'
 
 const RECORDS = 60

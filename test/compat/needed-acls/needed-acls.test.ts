@@ -4,9 +4,9 @@ import { spawn } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { createAcls } from '../../../src/admin/access.js'
 import { type NeededResource, startBroker } from '../../../src/index.js'
 import { aclCode } from '../../../src/security/acl/acl-codes.js'
+import { createAcls } from '../../../src/tools/admin/access.js'
 import { shellQuote } from '../../../src/util/shell-quote.js'
 import {
   java,

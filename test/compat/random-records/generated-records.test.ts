@@ -3,8 +3,8 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { compileGenerator } from '../../../src/record-io/generate/generator.js'
-import { valueJob } from '../../../src/schema-registry/decoding/value-job.js'
+import { compileGenerator } from '../../../src/tools/record-io/generate/generator.js'
+import { valueJob } from '../../../src/tools/schema-registry/decoding/value-job.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { type Case, reference, SEEDS } from './reference.js'
 

@@ -1,8 +1,8 @@
 // Causes the problem of every rule, applies its remedy, and expects the problem to end.
 
 import t from 'tap'
-import type { Problem } from '../../../src/observe/diagnosis/report/problems.js'
-import { RULES } from '../../../src/observe/diagnosis/rules/rules.js'
+import type { Problem } from '../../../src/tools/diagnostics/diagnosis/report/problems.js'
+import { RULES } from '../../../src/tools/diagnostics/diagnosis/rules/rules.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { CLUSTER_CASES } from './cluster-cases.js'
 import { CONNECTION_CASES } from './connection-cases.js'

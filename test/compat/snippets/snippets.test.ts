@@ -1,9 +1,9 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
-import { SNIPPETS } from '../../../src/console/web/topics/snippets.js'
 import { startBroker } from '../../../src/index.js'
-import { displayBytes } from '../../../src/record-io/display/display-bytes.js'
+import { SNIPPETS } from '../../../src/tools/console/web/topics/snippets.js'
+import { displayBytes } from '../../../src/tools/record-io/display/display-bytes.js'
 import { run } from '../../support/run.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 

@@ -1,7 +1,7 @@
 // Each probe makes a change, and then repeats one request until the change is visible.
 import { setTimeout as sleep } from 'node:timers/promises'
-import { errorsIn } from '../../../src/client/response-errors.js'
 import { ApiKey, type ApiName } from '../../../src/protocol/api-keys.js'
+import { errorsIn } from '../../../src/tools/cluster-client/response-errors.js'
 import { batchOf } from '../../support/requests/fixtures.js'
 import { joinBody } from '../../support/requests/group-requests.js'
 import type { Body } from '../../support/requests/session.js'

@@ -1,5 +1,5 @@
 import t, { type Test } from 'tap'
-import { EXPIRY_MS } from '../../../src/harness/faults/strict/lifetimes.js'
+import { EXPIRY_MS } from '../../../src/tools/embedded/faults/strict/lifetimes.js'
 import { type Program, startPrograms } from './programs.js'
 import { readRecording } from './recording.js'
 import { startStrict } from './start-strict.js'

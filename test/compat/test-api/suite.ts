@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import type { Random } from '../../../src/env/random.js'
 import type { RunningBroker, TestOptions } from '../../../src/index.js'
-import { sendersOf } from '../../../src/observe/journal.js'
+import { sendersOf } from '../../../src/tools/diagnostics/journal.js'
 import { GROUPS, type Group, type Recorder } from './recorder.js'
 
 const WAIT = { timeoutMs: 120_000 }

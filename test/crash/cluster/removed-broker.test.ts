@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { runCommand } from '../../../src/cli/run.js'
+import { runCommand } from '../../../src/tools/cli/run.js'
 import { NodeProcesses } from '../../support/node-processes.js'
 import { freePorts } from '../../support/ports.js'
 import { Samsa, samsa } from '../../support/samsa-command.js'

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { ControlClient } from '../../../src/cli/context/control-client.js'
+import { ControlClient } from '../../../src/tools/cli/context/control-client.js'
 import { Samsa } from '../../support/samsa-command.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'

@@ -3,18 +3,18 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import type { Locator, Request } from 'playwright-core'
 import t, { type Test } from 'tap'
-import { consoleRoutes } from '../../../src/console/server/console-handler.js'
-import { controlRoutes } from '../../../src/harness/control/control-handler.js'
-import { withPrefix } from '../../../src/http/route.js'
 import { startBroker, startCluster } from '../../../src/index.js'
-import type { ProblemMonitor } from '../../../src/observe/diagnosis/report/monitor.js'
+import { consoleRoutes } from '../../../src/tools/console/server/console-handler.js'
+import type { ProblemMonitor } from '../../../src/tools/diagnostics/diagnosis/report/monitor.js'
+import { controlRoutes } from '../../../src/tools/embedded/control/control-handler.js'
+import { withPrefix } from '../../../src/tools/http/route.js'
 import { ACTIONS, type Action, QUERIES } from './actions.js'
 import { closeBrowser, newPage } from './browser.js'
 import { load, rendered, SEED } from './scene.js'
 
 t.teardown(closeBrowser)
 
-const WEB = 'src/console/web'
+const WEB = 'src/tools/console/web'
 const CHANGED = /has changed|since the dialog opened|has active members|is not in group/
 const SHOWN = { timeout: 10_000 }
 

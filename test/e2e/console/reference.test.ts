@@ -1,6 +1,6 @@
 import t from 'tap'
 import { startBroker } from '../../../src/index.js'
-import { course } from '../../../src/labs/terminal/index.js'
+import { course } from '../../../src/tools/labs/terminal/index.js'
 import { closeBrowser, openPage, screenshot } from './browser.js'
 
 t.after(closeBrowser)

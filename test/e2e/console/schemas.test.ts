@@ -1,6 +1,6 @@
 import t from 'tap'
 import { startBroker } from '../../../src/index.js'
-import { avro } from '../../../src/schema-registry/avro/index.js'
+import { avro } from '../../../src/tools/schema-registry/avro/index.js'
 import { parseJson } from '../../../src/util/json.js'
 import { closeBrowser, openPage } from './browser.js'
 import { enter, tabTo } from './keys.js'

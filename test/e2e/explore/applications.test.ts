@@ -1,7 +1,7 @@
 // Applications and tests that were not written for samsa explore.
 import t from 'tap'
-import { reportLines } from '../../../src/explore/verdict/report.js'
 import { explore } from '../../../src/index.js'
+import { reportLines } from '../../../src/tools/explore/verdict/report.js'
 import { assertMatch } from '../../support/assert-match.js'
 import { caseNamed, optionsOf } from '../../support/explore-cases.js'
 import { freePort } from '../../support/ports.js'

@@ -1,8 +1,8 @@
 // These tests advance the clock between trials, so that the speed of the machine does not decide when the budget ends.
 import t, { type Test } from 'tap'
 import { systemClock } from '../../../src/env/time/clock.js'
-import { reportLines } from '../../../src/explore/verdict/report.js'
 import { type ExploreOptions, type ExploreTrial, explore } from '../../../src/index.js'
+import { reportLines } from '../../../src/tools/explore/verdict/report.js'
 import { assertMatch } from '../../support/assert-match.js'
 import { caseNamed, optionsOf } from '../../support/explore-cases.js'
 

@@ -1,8 +1,8 @@
 // The behaviour that makes a search usable as a gate for pull requests.
 import { join } from 'node:path'
 import t from 'tap'
-import { reportLines } from '../../../src/explore/verdict/report.js'
 import { explore } from '../../../src/index.js'
+import { reportLines } from '../../../src/tools/explore/verdict/report.js'
 import { assertMatch } from '../../support/assert-match.js'
 import { caseNamed, optionsOf } from '../../support/explore-cases.js'
 import { temporaryDirectory } from '../../support/teardown.js'

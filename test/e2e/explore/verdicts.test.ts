@@ -1,8 +1,8 @@
-// A loss never gets a clean result. The reasons that need no control run are in test/unit/explore.
+// A loss never gets a clean result. The reasons that need no control run are in test/unit/tools/explore.
 import { join } from 'node:path'
 import t from 'tap'
-import { reportLines } from '../../../src/explore/verdict/report.js'
 import { type ExploreTrial, explore } from '../../../src/index.js'
+import { reportLines } from '../../../src/tools/explore/verdict/report.js'
 import { assertMatch } from '../../support/assert-match.js'
 import { SERVICES } from '../../support/explore-cases.js'
 import { samsa } from '../../support/samsa-command.js'

@@ -1,6 +1,6 @@
 import type { Page } from 'playwright-core'
 import t, { type Test } from 'tap'
-import { labs } from '../../../src/labs/index.js'
+import { labs } from '../../../src/tools/labs/index.js'
 import { containing } from '../../support/assert-match.js'
 import { until } from '../../support/until.js'
 import { closeBrowser, screenshot } from '../console/browser.js'

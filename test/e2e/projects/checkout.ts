@@ -1,6 +1,6 @@
 // The files of a project in the model test, and the data that they define.
 import assert from 'node:assert/strict'
-import { runCommand } from '../../../src/cli/run.js'
+import { runCommand } from '../../../src/tools/cli/run.js'
 import type { Files } from '../../support/files.js'
 import { FILE } from './machine.js'
 

@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net'
 import t, { type Test } from 'tap'
 import { parse } from 'yaml'
 import { startBroker } from '../../../src/index.js'
-import { RemoteSchemas } from '../../../src/schema-registry/remote-schemas.js'
+import { RemoteSchemas } from '../../../src/tools/schema-registry/remote-schemas.js'
 import { FILE, Machine } from './machine.js'
 
 const PAGE_SIZE = 3

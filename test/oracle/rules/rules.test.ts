@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import t from 'tap'
 import { ErrorCode } from '../../../src/protocol/errors.js'
-import { ruleChapters } from '../../../src/protocol/reference/rules.js'
+import { ruleChapters } from '../../../src/tools/protocol-reference/rules.js'
 import { errorMismatch, parseLabel } from '../../support/requests/expected-errors.js'
 import { ALGORITHM_CHECKS } from './algorithm-checks.js'
 import { FILE_CHECKS } from './file-checks.js'

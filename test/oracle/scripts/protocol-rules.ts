@@ -30,7 +30,7 @@ const MAX_SEQUENCE = 2 ** 31 - 1
 const NO_MEMBER = { memberId: '', generationId: -1 }
 const RESPONSE_TIMEOUT_MS = 15_000
 
-/** The statements in `src/protocol/reference/rules` that no other script shows. */
+/** The statements in `src/tools/protocol-reference/rules` that no other script shows. */
 export const protocolRules: Script = {
   name: 'protocol-rules',
   config: {

@@ -1,6 +1,6 @@
 import { seededRandom } from '../../../src/env/random.js'
 import type { DiskPlatform } from '../../../src/env/simulated/simulated-disk.js'
-import { profileProperties } from '../../../src/harness/options/profiles.js'
+import { profileProperties } from '../../../src/tools/embedded/options/profiles.js'
 import type { GroupProtocol } from '../../support/cluster/group-member.js'
 import type { Roles } from '../../support/cluster/node-config.js'
 import { SNAPSHOTS } from './cluster.js'

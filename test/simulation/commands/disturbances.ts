@@ -1,6 +1,5 @@
 // The disturbances of a cluster, of a topic's records and of a command's output.
 
-import { createAcls } from '../../../src/admin/access.js'
 import { CLOSE_CONNECTION, releaseResponse } from '../../../src/network/handler.js'
 import type { Exchange } from '../../../src/network/interceptor.js'
 import { ErrorCode, type ErrorName, KafkaError } from '../../../src/protocol/errors.js'
@@ -9,6 +8,7 @@ import {
   AlterClientQuotasResponse,
 } from '../../../src/protocol/schema/alter-client-quotas.js'
 import { aclCode } from '../../../src/security/acl/acl-codes.js'
+import { createAcls } from '../../../src/tools/admin/access.js'
 import { BROKER_IDS, COMMAND_PRINCIPAL, type CommandCluster } from './cluster.js'
 import { COMMAND_MACHINE } from './command-process.js'
 import type { Disturbance, DisturbedRun } from './disturbed-run.js'

@@ -1,6 +1,3 @@
-import { EARLIEST, LATEST, listOffsets } from '../../../src/client/list-offsets.js'
-import { sendBatches } from '../../../src/client/produce.js'
-import { TransactionalProducer } from '../../../src/labs/client/transactional-producer.js'
 import { requireNone } from '../../../src/protocol/errors.js'
 import {
   batchesOf,
@@ -10,7 +7,10 @@ import {
   recordsOf,
 } from '../../../src/protocol/records/index.js'
 import { FetchRequest, FetchResponse } from '../../../src/protocol/schema/fetch.js'
-import { IdempotentProducer } from '../../../src/record-io/write/idempotent-producer.js'
+import { EARLIEST, LATEST, listOffsets } from '../../../src/tools/cluster-client/list-offsets.js'
+import { sendBatches } from '../../../src/tools/cluster-client/produce.js'
+import { TransactionalProducer } from '../../../src/tools/labs/client/transactional-producer.js'
+import { IdempotentProducer } from '../../../src/tools/record-io/write/idempotent-producer.js'
 import type { CommandCluster } from './cluster.js'
 import { EVENT_TIMES, type EventTimes } from './event-times.js'
 

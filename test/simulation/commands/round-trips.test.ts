@@ -1,10 +1,13 @@
 // Cases with many partitions that the generated runs do not include.
 import t from 'tap'
-import { MIN_STEP_OFFSETS, READ_AHEAD_RANGES } from '../../../src/client/consumer/read-ahead.js'
 import { DEFAULT_MAX_IN_FLIGHT } from '../../../src/client/socket-transport.js'
 import { PooledResponse } from '../../../src/network/handler.js'
 import { ErrorCode } from '../../../src/protocol/errors.js'
 import type { FetchRequest, FetchResponse } from '../../../src/protocol/schema/fetch.js'
+import {
+  MIN_STEP_OFFSETS,
+  READ_AHEAD_RANGES,
+} from '../../../src/tools/cluster-client/consumer/read-ahead.js'
 import { CommandCluster } from './cluster.js'
 import { CommandProcess, samsa } from './command-process.js'
 import { refuse } from './disturbances.js'

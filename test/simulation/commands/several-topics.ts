@@ -1,7 +1,7 @@
 // Runs `records` or `consume` on several topics, of which one is disturbed, and compares the output with the logs.
 
-import { createAcls } from '../../../src/admin/access.js'
 import { aclCode } from '../../../src/security/acl/acl-codes.js'
+import { createAcls } from '../../../src/tools/admin/access.js'
 import { assertInvariant } from '../../support/broken-invariant.js'
 import { COMMAND_PRINCIPAL, type CommandCluster } from './cluster.js'
 import { type CommandProcess, INTERRUPTED } from './command-process.js'

@@ -1,13 +1,13 @@
 // Cases of times that the generated runs do not include.
 
 import t from 'tap'
-import { MAX_EMPTY_RESPONSES } from '../../../src/client/consumer/partition-scan.js'
 import { PooledResponse } from '../../../src/network/handler.js'
 import type { FetchResponse } from '../../../src/protocol/schema/fetch.js'
 import type {
   ListOffsetsRequest,
   ListOffsetsResponse,
 } from '../../../src/protocol/schema/list-offsets.js'
+import { MAX_EMPTY_RESPONSES } from '../../../src/tools/cluster-client/consumer/partition-scan.js'
 import { CommandCluster } from './cluster.js'
 import { samsa } from './command-process.js'
 import { refuse } from './disturbances.js'

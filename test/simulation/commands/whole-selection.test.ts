@@ -1,7 +1,7 @@
 // Cases of incomplete selections and resets that the generated runs do not include. All times are virtual.
 import t from 'tap'
 import { RETRY_TIMEOUT_MS } from '../../../src/client/retry.js'
-import { committedOffsets } from '../../../src/observe/inspect/groups.js'
+import { committedOffsets } from '../../../src/tools/admin/inspect/groups.js'
 import { CommandCluster } from './cluster.js'
 import { CommandProcess, samsa } from './command-process.js'
 import { setQuota } from './disturbances.js'

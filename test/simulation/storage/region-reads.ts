@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import type { DiskError } from '../../../src/env/disk/disk.js'
 import { pause } from '../../../src/env/time/clock.js'
-import { summarizeRecords } from '../../../src/observe/history/sent-records.js'
 import type { RegionSlice } from '../../../src/storage/log/log.js'
 import { abortedTxnsOfSlice } from '../../../src/storage/log/log-segments.js'
 import type { PartitionLog } from '../../../src/storage/log/partition-log.js'
+import { summarizeRecords } from '../../../src/tools/diagnostics/history/sent-records.js'
 import { completed } from '../../../src/util/completed.js'
 import type { World } from './checked-log.js'
 

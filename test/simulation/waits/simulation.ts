@@ -1,5 +1,5 @@
 // Generates test suites for an application of model consumers. `Oracle` checks each wait.
-import { commitOffsets } from '../../../src/client/group-offsets.js'
+import { commitOffsets } from '../../../src/tools/cluster-client/group-offsets.js'
 import { Variation } from '../../support/variation.js'
 import { ClientProcess } from './client-process.js'
 import { partitionsOf } from './memberships.js'

@@ -1,10 +1,10 @@
-import { ClusterClient } from '../../../src/client/cluster-client.js'
-import { sendBatches } from '../../../src/client/produce.js'
 import { seededRandom } from '../../../src/env/random.js'
-import { TransactionalProducer } from '../../../src/labs/client/transactional-producer.js'
 import { requireNone } from '../../../src/protocol/errors.js'
 import { buildBatch } from '../../../src/protocol/records/index.js'
 import type { TopicPartition } from '../../../src/protocol/topic-partition.js'
+import { ClusterClient } from '../../../src/tools/cluster-client/cluster-client.js'
+import { sendBatches } from '../../../src/tools/cluster-client/produce.js'
+import { TransactionalProducer } from '../../../src/tools/labs/client/transactional-producer.js'
 import { ADDRESS, type World } from './world.js'
 
 const ID = 'test-producer'

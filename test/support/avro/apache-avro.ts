@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { avro } from '../../../src/schema-registry/avro/index.js'
+import { avro } from '../../../src/tools/schema-registry/avro/index.js'
 import { run } from '../run.js'
 import type { Pair, Source } from './schemas.js'
 

@@ -1,5 +1,3 @@
-import { partitionViews } from '../../../src/admin/partitions.js'
-import { LazyConnections } from '../../../src/cli/context/connections.js'
 import {
   type BrokerOptions,
   type ClusterOptions,
@@ -8,9 +6,11 @@ import {
   startBroker,
   startCluster,
 } from '../../../src/index.js'
-import { TopicRecords } from '../../../src/observe/inspect/topic-records.js'
-import type { KafkaOperations } from '../../../src/operations/kafka-operations.js'
-import { type RecordModel, recordModel } from '../../../src/operations/models.js'
+import { TopicRecords } from '../../../src/tools/admin/inspect/topic-records.js'
+import { type RecordModel, recordModel } from '../../../src/tools/admin/models.js'
+import { partitionViews } from '../../../src/tools/admin/partitions.js'
+import { LazyConnections } from '../../../src/tools/cli/context/connections.js'
+import type { KafkaOperations } from '../../../src/tools/cli/context/kafka-operations.js'
 import type { Teardown } from '../teardown.js'
 import { until } from '../until.js'
 

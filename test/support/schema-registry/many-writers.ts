@@ -1,4 +1,4 @@
-import type { SchemaRegistry } from '../../../src/schema-registry/registry.js'
+import type { SchemaRegistry } from '../../../src/tools/schema-registry/registry.js'
 import { fields } from './started-registry.js'
 
 const WRITERS = 100

@@ -1,8 +1,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { Test } from 'tap'
-import { runCommand } from '../../../src/cli/run.js'
 import type { RunningBroker } from '../../../src/index.js'
+import { runCommand } from '../../../src/tools/cli/run.js'
 import { temporaryDirectory } from '../teardown.js'
 
 export const record = (name: string, fields: Record<string, unknown>, more: object = {}) => ({

@@ -1,11 +1,11 @@
-import type { Brokers } from '../../../src/client/brokers.js'
 import { silentLogger } from '../../../src/env/logger.js'
 import type { Executor } from '../../../src/env/threads/executor.js'
 import { systemClocks } from '../../../src/env/time/clock.js'
-import { BrokerParts } from '../../../src/harness/nodes/broker-parts.js'
-import type { BrokerOptions } from '../../../src/harness/options/start-options.js'
-import type { FormatResult, FormatWork } from '../../../src/schema-registry/format-job.js'
-import { SchemaRegistry } from '../../../src/schema-registry/registry.js'
+import type { Brokers } from '../../../src/tools/cluster-client/brokers.js'
+import { BrokerParts } from '../../../src/tools/embedded/nodes/broker-parts.js'
+import type { BrokerOptions } from '../../../src/tools/embedded/options/start-options.js'
+import type { FormatResult, FormatWork } from '../../../src/tools/schema-registry/format-job.js'
+import { SchemaRegistry } from '../../../src/tools/schema-registry/registry.js'
 import type { Teardown } from '../teardown.js'
 
 /** A minimal schema format for testing the registry: JSON records with named fields. */

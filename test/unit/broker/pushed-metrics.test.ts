@@ -1,7 +1,7 @@
 import t from 'tap'
 import { PushedMetrics } from '../../../src/broker/telemetry/pushed-metrics.js'
-import { clientMetrics } from '../../../src/observe/metrics/broker-metrics.js'
-import { PrometheusText } from '../../../src/observe/metrics/prometheus-text.js'
+import { clientMetrics } from '../../../src/tools/diagnostics/metrics/broker-metrics.js'
+import { PrometheusText } from '../../../src/tools/diagnostics/metrics/prometheus-text.js'
 import { ManualClock } from '../../support/storage/storage-fixture.js'
 import { counter, gauge, metricsData } from '../protocol/otlp-message.js'
 

@@ -18,8 +18,8 @@ import {
 const sources = resolve('src')
 /** These files name client properties, some of which brokers also have. */
 const CLIENT_PROPERTIES = [
-  join('cli', 'tools', 'client-properties.ts'),
-  join('security', 'sasl', 'configured-login.ts'),
+  join('tools', 'cli', 'kafka-tools', 'client-properties.ts'),
+  join('tools', 'cluster-client', 'login', 'configured-login.ts'),
   join('security', 'sasl', 'default-classes.ts'),
 ]
 const DEFINITIONS = join('metadata', 'config') + sep

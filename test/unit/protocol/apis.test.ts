@@ -1,6 +1,4 @@
 import t from 'tap'
-import { contextOf } from '../../../src/protocol/annotate/context.js'
-import { annotate } from '../../../src/protocol/annotate/message.js'
 import { ApiKey, apiName } from '../../../src/protocol/api-keys.js'
 import { apis } from '../../../src/protocol/apis.js'
 import {
@@ -22,6 +20,8 @@ import { ApiVersionsRequest } from '../../../src/protocol/schema/api-versions.js
 import { FetchResponse } from '../../../src/protocol/schema/fetch.js'
 import { HeartbeatRequest, HeartbeatResponse } from '../../../src/protocol/schema/heartbeat.js'
 import { MetadataRequest } from '../../../src/protocol/schema/metadata.js'
+import { contextOf } from '../../../src/tools/capture/annotate/context.js'
+import { annotate } from '../../../src/tools/capture/annotate/message.js'
 import { assertMatch } from '../../support/assert-match.js'
 import { allMessages } from '../../support/protocol/all-messages.js'
 

@@ -1,7 +1,6 @@
 import { inspect, isDeepStrictEqual } from 'node:util'
 import t from 'tap'
 import { seededRandom } from '../../../src/env/random.js'
-import { annotate } from '../../../src/protocol/annotate/message.js'
 import {
   type AnyMessage,
   DecodeError,
@@ -9,6 +8,7 @@ import {
   encode,
   encodeToBuffer,
 } from '../../../src/protocol/codec/index.js'
+import { annotate } from '../../../src/tools/capture/annotate/message.js'
 import { everyVersion } from '../../support/protocol/all-messages.js'
 import { randomMessage } from '../../support/protocol/random-message.js'
 import { ciOrSoak } from '../../support/soak.js'

@@ -32,8 +32,7 @@ export interface ReconciledMember {
 
 /** The partitions that a member reports as owned, or null if it omits them. */
 export type OwnedPartitions =
-  | readonly { readonly topicId: string; readonly partitions: readonly number[] }[]
-  | null
+  readonly { readonly topicId: string; readonly partitions: readonly number[] }[] | null
 
 export interface Reconciliation {
   readonly targetAssignmentEpoch: number

@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { runCommand } from '../../../../src/cli/run.js'
 import { startBroker } from '../../../../src/index.js'
+import { runCommand } from '../../../../src/tools/cli/run.js'
 import { temporaryDirectory } from '../../../support/teardown.js'
 import { python } from '../clients.js'
 

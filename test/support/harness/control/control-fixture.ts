@@ -1,9 +1,9 @@
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
-import { controlRoutes } from '../../../../src/harness/control/control-handler.js'
-import { isParameter } from '../../../../src/http/route.js'
-import { validationError } from '../../../../src/http/schema.js'
 import type { BrokerOptions } from '../../../../src/index.js'
+import { controlRoutes } from '../../../../src/tools/embedded/control/control-handler.js'
+import { isParameter } from '../../../../src/tools/http/route.js'
+import { validationError } from '../../../../src/tools/http/schema.js'
 import { type Body, Fixture } from '../../broker-fixture.js'
 import type { Teardown } from '../../teardown.js'
 

@@ -1,5 +1,5 @@
 import { Ajv2020 } from 'ajv/dist/2020.js'
-import { json } from '../../../../src/schema-registry/json/index.js'
+import { json } from '../../../../src/tools/schema-registry/json/index.js'
 import { randomData } from './data.js'
 import { Random } from './random.js'
 import { mutate, type Part, randomDocument, type Schema } from './schemas.js'

@@ -1,7 +1,7 @@
 import t from 'tap'
-import { Admin } from '../../../../src/admin/admin.js'
 import { AcknowledgeType } from '../../../../src/broker/share/in-flight-records.js'
-import { BrokerParts } from '../../../../src/harness/nodes/broker-parts.js'
+import { Admin } from '../../../../src/tools/admin/admin.js'
+import { BrokerParts } from '../../../../src/tools/embedded/nodes/broker-parts.js'
 import { assertMatch } from '../../../support/assert-match.js'
 import { acks, acquire, batchesFrom } from './share-fixture.js'
 

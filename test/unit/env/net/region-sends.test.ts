@@ -9,11 +9,11 @@ import { type Chunk, DiskError, type FileRegion } from '../../../../src/env/disk
 import { NodeDisk } from '../../../../src/env/disk/node-disk.js'
 import { silentLogger } from '../../../../src/env/logger.js'
 import { NodeSocket } from '../../../../src/env/net/node-socket.js'
-import { type DiskFault, FaultyDisk } from '../../../../src/harness/faults/faulty-disk.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
 import { buildBatch } from '../../../../src/protocol/records/index.js'
 import type { Log } from '../../../../src/storage/log/log.js'
 import type { PartitionLog } from '../../../../src/storage/log/partition-log.js'
+import { type DiskFault, FaultyDisk } from '../../../../src/tools/embedded/faults/faulty-disk.js'
 import { completed } from '../../../../src/util/completed.js'
 import { skipOnWindows } from '../../../support/platform.js'
 import {

@@ -5,9 +5,9 @@ import { decodeRequestHeader, decodeResponseFrame } from '../../../../src/protoc
 import { decode } from '../../../../src/protocol/codec/index.js'
 import { diagnoseBatches, diagnoseFrame } from '../../../../src/protocol/mistakes/diagnose.js'
 import { MISTAKES, type MistakeKind } from '../../../../src/protocol/mistakes/mistake.js'
-import { examples } from '../../../../src/protocol/reference/examples.js'
 import { MetadataRequest } from '../../../../src/protocol/schema/metadata.js'
 import { SaslAuthenticateRequest } from '../../../../src/protocol/schema/sasl-authenticate.js'
+import { examples } from '../../../../src/tools/protocol-reference/examples.js'
 import { MistakenEncoder } from './mistaken-encoder.js'
 
 const KINDS = Object.keys(MISTAKES) as MistakeKind[]

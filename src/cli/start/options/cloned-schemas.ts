@@ -1,9 +1,0 @@
-import { readDescription } from '../../../harness/seed/clone/stored-clone.js'
-import { hasClonedSchemas, type LoadedSeed } from '../../../harness/seed/loaded-seed.js'
-import { diskStorage } from '../../../harness/seed/seed-storage.js'
-
-/** Tests whether a seed, or the path of one, is a clone with schemas. @throws TypeError for an invalid clone */
-export function needsRegistry(seed: LoadedSeed | string): boolean {
-  if (typeof seed !== 'string') return hasClonedSchemas(seed)
-  return diskStorage.isDirectory(seed) && readDescription(seed, diskStorage).subjects.length > 0
-}

@@ -1,9 +1,0 @@
-import type { ReadPartition } from '../../observe/diagnosis/evidence/group-detail.js'
-import { partitionName } from '../../protocol/topic-partition.js'
-
-/** Identifies a group's committed offsets, because a group that is created again has no new ID. */
-export const describeCommits = (partitions: readonly ReadPartition[]): string =>
-  partitions
-    .filter(({ committed }) => committed !== null)
-    .map((each) => `${partitionName(each)}=${each.committed}`)
-    .join()

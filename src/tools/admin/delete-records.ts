@@ -1,0 +1,41 @@
+import {
+  DeleteRecordsRequest,
+  DeleteRecordsResponse,
+} from '../../protocol/schema/delete-records.js'
+import { groupByTopic, type TopicPartition } from '../../protocol/topic-partition.js'
+import type { PartitionQuery } from '../cluster-client/brokers.js'
+import { inOrderOf } from '../cluster-client/partition-query.js'
+
+const DELETE_RECORDS_VERSION = 2
+const TIMEOUT_MS = 30_000
+
+interface Deletion extends TopicPartition {
+  /** The first offset that is retained. */
+  readonly offset: number
+}
+
+interface DeletionResult {
+  readonly errorCode: number
+  readonly lowWatermark: number
+}
+
+export const DELETE_RECORDS: PartitionQuery<Deletion, DeletionResult> = {
+  key: 'DeleteRecords',
+  send: async (leader, deletions) => {
+    const topics = groupByTopic(deletions).map(([name, own]) => ({
+      name,
+      partitions: own.map(({ partition, offset }) => ({ partitionIndex: partition, offset })),
+    }))
+    const request = { topics, timeoutMs: TIMEOUT_MS }
+    const response = await leader.send(
+      DeleteRecordsRequest,
+      DeleteRecordsResponse,
+      DELETE_RECORDS_VERSION,
+      request,
+    )
+    const results = response.topics.flatMap(({ name: topic, partitions }) =>
+      partitions.map((each) => ({ topic, partition: each.partitionIndex, ...each })),
+    )
+    return inOrderOf(deletions, results)
+  },
+}

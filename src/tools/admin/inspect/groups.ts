@@ -1,0 +1,169 @@
+import { hasCode } from '../../../client/retry.js'
+import { OFFSETS_TOPIC } from '../../../coordinator/group/offsets-topic.js'
+import { decode } from '../../../protocol/codec/index.js'
+import { decodeSubscribedTopics } from '../../../protocol/consumer-protocol.js'
+import { ErrorCode, KafkaError, requireNone } from '../../../protocol/errors.js'
+import { ConsumerProtocolAssignment } from '../../../protocol/schema/consumer-protocol.js'
+import {
+  DescribeGroupsRequest,
+  DescribeGroupsResponse,
+} from '../../../protocol/schema/describe-groups.js'
+import type { ListGroupsRequest } from '../../../protocol/schema/list-groups.js'
+import { OffsetFetchRequest, OffsetFetchResponse } from '../../../protocol/schema/offset-fetch.js'
+import { byTopicPartition } from '../../../protocol/topic-partition.js'
+import type { Brokers } from '../../cluster-client/brokers.js'
+import {
+  type DescribedClassicGroup,
+  type DescribedConsumerGroup,
+  describeConsumerGroup,
+  type ListedGroup,
+  listGroups,
+} from '../groups.js'
+import type { CommittedOffset, GroupDescription, GroupMemberView, GroupState } from '../views.js'
+import { type Listing, listFromCoordinators, requireResponses } from './coordinators.js'
+import { describeShareGroup } from './share-groups.js'
+import { describeStreamsGroup } from './streams-groups.js'
+
+/** The last version that identifies topics by name. */
+const OFFSETS_VERSION = 9
+const CONSUMER_PROTOCOL = 'consumer'
+
+/** Returns a group's committed offsets, sorted by topic and partition. */
+export async function committedOffsets(
+  brokers: Brokers,
+  groupId: string,
+): Promise<readonly CommittedOffset[]> {
+  const client = brokers.coordinator('group', groupId)
+  const { groups } = await client.send(OffsetFetchRequest, OffsetFetchResponse, OFFSETS_VERSION, {
+    groups: [{ groupId, topics: null }],
+  })
+  const { topics, errorCode } = groups[0]!
+  // Without the offsets topic, there are no committed offsets.
+  if (isAbsent(errorCode)) return []
+  requireNone(errorCode)
+  const offsets = topics.flatMap(({ name: topic, partitions }) =>
+    partitions.map(({ partitionIndex: partition, committedOffset, metadata, errorCode }) => {
+      requireNone(errorCode)
+      return { topic, partition, offset: Number(committedOffset), metadata }
+    }),
+  )
+  return offsets.sort(byTopicPartition)
+}
+
+/** Like {@link describeVisibleGroup}, but a group whose topics the user may not describe appears as Dead. */
+export function describeGroup(brokers: Brokers, groupId: string): Promise<GroupDescription> {
+  return describeVisibleGroup(brokers, groupId).catch((error: unknown) => {
+    if (!hasCode(error, ErrorCode.TOPIC_AUTHORIZATION_FAILED)) throw error
+    return { groupId, type: 'unknown', state: 'Dead', members: [] }
+  })
+}
+
+/** Describes a group of any type. A missing group is Dead. @throws KafkaError */
+export async function describeVisibleGroup(
+  brokers: Brokers,
+  groupId: string,
+): Promise<GroupDescription> {
+  const client = brokers.coordinator('group', groupId)
+  const found = await describeConsumerGroup(client, groupId)
+  if ('consumer' in found) return consumerView(groupId, found.consumer)
+  const classic = classicView(groupId, found.classic)
+  if (classic.state !== 'Dead') return classic
+  const share = await describeShareGroup(client, groupId)
+  return share ?? (await describeStreamsGroup(brokers, groupId)) ?? classic
+}
+
+function consumerView(groupId: string, group: DescribedConsumerGroup): GroupDescription {
+  const { groupState, members } = group
+  return {
+    groupId,
+    type: 'consumer',
+    state: groupState as GroupState,
+    members: members.map((member) => ({
+      memberId: member.memberId,
+      instanceId: member.instanceId,
+      clientId: member.clientId,
+      clientHost: member.clientHost,
+      subscription: member.subscribedTopicNames,
+      assignment: member.assignment.topicPartitions.map(({ topicName, partitions }) => ({
+        topic: topicName,
+        partitions,
+      })),
+    })),
+  }
+}
+
+function classicView(groupId: string, group: DescribedClassicGroup): GroupDescription {
+  const { errorCode, groupState, protocolType, members } = group
+  if (errorCode !== ErrorCode.NONE && !isAbsent(errorCode)) {
+    throw new KafkaError(errorCode as ErrorCode)
+  }
+  const isDead = groupState === '' || groupState === 'Dead'
+  return {
+    groupId,
+    type: isDead ? 'unknown' : 'classic',
+    state: isDead ? 'Dead' : (groupState as GroupState),
+    members: members.map((member) => classicMember(member, protocolType === CONSUMER_PROTOCOL)),
+  }
+}
+
+/** Lists the groups of all coordinators, in the order of the responses. */
+export function groupListing(
+  brokers: Brokers,
+  filters?: Partial<ListGroupsRequest>,
+): Promise<Listing<ListedGroup>> {
+  return listFromCoordinators(brokers, {
+    topic: OFFSETS_TOPIC,
+    list: (client) => listGroups(client, filters),
+    describe: async (client, groups) => {
+      const response = await client.send(DescribeGroupsRequest, DescribeGroupsResponse, 5, {
+        groups,
+        includeAuthorizedOperations: false,
+      })
+      return response.groups.map(({ errorCode }) => errorCode)
+    },
+    keyOf: ({ groupId }) => groupId,
+  })
+}
+
+/** Lists the ids of all groups, sorted. */
+export async function groupIdListing(brokers: Brokers): Promise<Listing<string>> {
+  const { items, gaps } = await groupListing(brokers)
+  return { items: items.map(({ groupId }) => groupId).sort(), gaps }
+}
+
+/** Returns the sorted ids of the groups whose coordinator is running. @throws KafkaError if one fails */
+export async function groupIds(brokers: Brokers): Promise<readonly string[]> {
+  return requireResponses(await groupIdListing(brokers))
+}
+
+type ClassicMember = DescribedClassicGroup['members'][number]
+
+function classicMember(member: ClassicMember, isConsumer: boolean): GroupMemberView {
+  const { memberMetadata, memberAssignment } = member
+  return {
+    memberId: member.memberId,
+    instanceId: member.groupInstanceId,
+    clientId: member.clientId,
+    clientHost: member.clientHost,
+    subscription: isConsumer ? subscriptionIn(memberMetadata) : [],
+    assignment: isConsumer ? assignmentIn(memberAssignment) : [],
+  }
+}
+
+/** Length of the version prefix. Every version starts with the fields of version 0. */
+const VERSION_BYTES = 2
+
+function subscriptionIn(bytes: Buffer): string[] {
+  if (bytes.length < VERSION_BYTES) return []
+  return decodeSubscribedTopics(bytes)
+}
+
+function assignmentIn(bytes: Buffer): GroupMemberView['assignment'] {
+  if (bytes.length < VERSION_BYTES) return []
+  const { assignedPartitions } = decode(ConsumerProtocolAssignment, 0, bytes, VERSION_BYTES).value
+  return assignedPartitions.map(({ topic, partitions }) => ({ topic, partitions }))
+}
+
+/** A broker in this process responds with NOT_COORDINATOR until the offsets topic exists. */
+const isAbsent = (code: number): boolean =>
+  code === ErrorCode.GROUP_ID_NOT_FOUND || code === ErrorCode.NOT_COORDINATOR

@@ -1,0 +1,152 @@
+// The sentences about a lag, for `samsa groups describe`, the console and the diagnosis.
+
+import { partitionName } from '../../../protocol/topic-partition.js'
+import { counted, formatDuration, listed, plural } from '../../../util/format.js'
+import type { LagAnalysis, LagCause } from './lag-analysis.js'
+import type { LagTrend } from './lag-rates.js'
+import type { OldestRecord } from './lag-records.js'
+
+/** Backticks mark names. */
+export interface LagAnswers {
+  readonly age: string
+  readonly trend: string
+  readonly cause: string
+  /** Null if no action follows from the figures. */
+  readonly remedy: string | null
+}
+
+const DAY_MS = 86_400_000
+const FIND_ERROR = "look in the consumer's log for an error at the oldest unread record."
+
+export const lagAnswers = ({ oldest, trend, cause }: LagAnalysis): LagAnswers => ({
+  age: ageText(oldest),
+  trend: trendText(trend, oldest?.isExact !== false),
+  cause: [causeText(cause), stallText(cause, trend)].filter(Boolean).join(' '),
+  remedy: trend.kind === 'shrinking' && !cause.isStalled ? null : remedyText(cause),
+})
+
+const percent = (fraction: number): string => `${Math.round(fraction * 100)} %`
+const rate = (perSecond: number): string =>
+  `${perSecond < 10 ? Number(perSecond.toPrecision(2)) : Math.round(perSecond)} records/s`
+const duration = (ms: number): string =>
+  ms < 2 * DAY_MS ? formatDuration(ms) : `${Math.round(ms / DAY_MS)} days`
+const namesOf = ({ partitions }: LagCause): string =>
+  listed(partitions.map((each) => `\`${partitionName(each)}\``))
+
+function ageText(oldest: OldestRecord | null): string {
+  if (oldest === null)
+    return 'The age is unknown, because no unread record with a past timestamp could be read.'
+  const { ageMs, isExact, offset } = oldest
+  return `The oldest unread record is ${isExact ? '' : 'at least '}${duration(ageMs)} old by its timestamp (offset ${offset} of \`${partitionName(oldest)}\`).`
+}
+
+function trendText(trend: LagTrend, isExact: boolean): string {
+  const { kind, watchedMs, producedPerSecond, consumedPerSecond, remainingMs } = trend
+  if (producedPerSecond === null) return 'The rates have not been measured.'
+  const time = formatDuration(watchedMs)
+  const arrivals = `${rate(producedPerSecond)} arrived`
+  const rates = `In ${time}, ${arrivals}, and the group committed ${rate(consumedPerSecond ?? 0)}.`
+  switch (kind) {
+    case 'unknown':
+      return `The trend is unknown. In ${time}, ${arrivals}, and a lagging consumer committed too rarely for a rate.`
+    case 'no-commits':
+      return `The committed offsets are not catching up. In ${time}, ${arrivals}, and no lagging consumer committed progress.`
+    case 'growing':
+      return `The group is not catching up: ${consumedPerSecond! > producedPerSecond ? 'a consumer' : 'it'} falls further behind. ${rates}`
+    case 'steady':
+      return `The group is not catching up: the lag stays the same. ${rates}`
+    case 'shrinking':
+      return `The group is catching up, and will be done in ${isExact ? 'about' : 'no less than'} ${duration(Math.ceil(remainingMs! / 1000) * 1000)}. ${rates}`
+  }
+}
+
+function causeText(cause: LagCause): string {
+  const { kind, partitions, lagShare, clientId, topicPartitions, topicConsumers } = cause
+  const holds = `${namesOf(cause)} ${plural(partitions.length, 'has', 'have')} ${percent(lagShare)} of the lag`
+  const { topic } = partitions[0]!
+  switch (kind) {
+    case 'recent':
+      return 'The unread records are recent, as they are between two commits.'
+    case 'no-members':
+      return 'The group has no members at this moment.'
+    case 'rebalancing':
+      return 'The cause is unknown, because the group was rebalancing.'
+    case 'open-transaction':
+      return `An open transaction holds the records back: ${holds}, all after the last stable offset.`
+    case 'unassigned':
+      return `${holds}, and no owner.`
+    case 'hot-key':
+      return `One key is the cause: ${holds}. ${loadText(cause)}`
+    case 'hot-partition':
+      return `Uneven load is the cause: ${holds}. ${loadText(cause)}`
+    case 'member':
+      return `One consumer is the cause: ${holds} without far more records than the others, and ${plural(partitions.length, 'belongs', 'belong')} to \`${clientId}\`.`
+    case 'partition':
+      return `${holds} without far more records than the others.${cause.isOwnerBehind ? '' : ' A consumer that catches up can process one partition at a time.'}`
+    case 'spread':
+      if (topicPartitions === 1) return `${holds}, and is the only partition of its topic.`
+      return `No single partition or key is the cause: ${partitions.length} of the ${topicPartitions} partitions of \`${topic}\` lag${topicConsumers > 0 ? `, with ${counted(topicConsumers, 'consumer')}` : ''}.`
+  }
+}
+
+function loadText({ kind, partitions, recordShare, keys }: LagCause): string {
+  const load = `\`${partitionName(partitions[0]!)}\` receives ${percent(recordShare!)} of the topic's records`
+  if (keys === undefined) return `${load}.`
+  const sampled = `${percent(keys.share)} of ${keys.records} sampled unread records`
+  if (keys.key === null) return `${load}, and ${sampled} have no key.`
+  const subject = kind === 'hot-key' ? `the key \`${keys.key}\` has` : 'no key has more than'
+  return `${load}, and ${subject} ${sampled}.`
+}
+
+const STALL_KINDS: readonly LagCause['kind'][] = [
+  'hot-key',
+  'hot-partition',
+  'member',
+  'partition',
+  'spread',
+]
+
+const isStalled = (cause: LagCause): boolean => cause.isStalled && STALL_KINDS.includes(cause.kind)
+
+function stallText(cause: LagCause, { watchedMs }: LagTrend): string | undefined {
+  if (!isStalled(cause)) return undefined
+  const [first] = cause.partitions
+  return `The group has stayed at offset ${first!.offset} of \`${partitionName(first!)}\` for ${formatDuration(watchedMs)}: its consumer is stuck, paused or busy with other partitions, or commits rarely.`
+}
+
+function remedyText(cause: LagCause): string | null {
+  const remedy = generalRemedy(cause)
+  if (!isStalled(cause)) return remedy
+  return `If the offset does not move, look for an error at that record in the consumer's log. Otherwise, ${remedy![0]!.toLowerCase()}${remedy!.slice(1)}`
+}
+
+function generalRemedy(cause: LagCause): string | null {
+  const { kind, keys, topicPartitions, topicConsumers } = cause
+  switch (kind) {
+    case 'recent':
+      return null
+    case 'no-members':
+      return `If no consumer is running, start one. If one keeps restarting, ${FIND_ERROR}`
+    case 'rebalancing':
+      return `If the group keeps rebalancing or a consumer keeps restarting, ${FIND_ERROR}`
+    case 'open-transaction':
+      return 'Commit or abort the transaction in its producer.'
+    case 'unassigned':
+      return 'Subscribe a member to the topic. If the group no longer reads it, ignore this lag.'
+    case 'hot-key':
+      return 'Make the handler faster, or split this key in the producer. One consumer processes all records of a key, so more partitions cannot help.'
+    case 'hot-partition':
+      return keys?.key === null
+        ? 'Make the handler faster, or let the producer use all partitions. One consumer processes the whole partition.'
+        : 'Make the handler faster, or spread the keys evenly in the producer. One consumer processes the whole partition.'
+    case 'member':
+      return 'Find out why this consumer is slower than the others.'
+    case 'partition':
+      if (!cause.isOwnerBehind) return null
+      return 'Find out why these records take longer, or whether the consumer has paused the partition.'
+    case 'spread':
+      return topicConsumers < topicPartitions
+        ? `Make the handler faster, or run up to ${topicPartitions} consumers.`
+        : 'Make the handler faster, or add partitions and consumers. New partitions help only with new records that have different keys or none.'
+  }
+}

@@ -1,0 +1,55 @@
+import { OFFSETS_TOPIC } from '../../../../coordinator/group/offsets-topic.js'
+import { ErrorCode } from '../../../../protocol/errors.js'
+import { listed } from '../../../../util/format.js'
+import { mapInBatches } from '../../../../util/map-in-batches.js'
+import { committedOffsets, groupIds } from '../../../admin/inspect/groups.js'
+import type { ClusterClient } from '../../../cluster-client/cluster-client.js'
+import type { ClonedGroup } from '../../../embedded/seed/clone/description.js'
+
+/** Reads the committed offsets of groups. @throws Error if a group has none */
+export async function readGroups(
+  brokers: ClusterClient,
+  names: readonly string[],
+): Promise<ClonedGroup[]> {
+  if (names.length === 0) return []
+  // FindCoordinator would create the offsets topic.
+  const [topic] = await brokers.topics([OFFSETS_TOPIC])
+  const isAbsent = topic!.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+  const existing = isAbsent ? await groupIds(brokers) : names
+  return mapInBatches(names, async (groupId) => {
+    const all = existing.includes(groupId) ? await committedOffsets(brokers, groupId) : []
+    const offsets = all
+      .filter(({ offset }) => offset >= 0)
+      .map(({ topic, partition, offset, metadata }) => {
+        return { topic, partition, offset, metadata: metadata ?? '' }
+      })
+    if (offsets.length > 0) return { groupId, offsets }
+    throw new Error(
+      `group ${groupId} has no committed offsets. Check its name with samsa groups, or remove it from --groups`,
+    )
+  })
+}
+
+/**
+ * Removes a group's offsets in topics that are not copied.
+ * @param partitionCounts by copied topic
+ * @throws Error if none remains
+ */
+export function withinTopics(
+  { groupId, offsets }: ClonedGroup,
+  partitionCounts: ReadonlyMap<string, number>,
+  note: (message: string) => void,
+): ClonedGroup {
+  const topics = new Set(offsets.map(({ topic }) => topic))
+  const others = listed([...topics].filter((topic) => !partitionCounts.has(topic)))
+  const kept = offsets.filter(
+    ({ topic, partition }) => partition < (partitionCounts.get(topic) ?? 0),
+  )
+  if (kept.length === 0) {
+    throw new Error(
+      `group ${groupId} has committed offsets only in ${others}. Change --topics, or remove the group from --groups`,
+    )
+  }
+  if (others !== listed([])) note(`omitted the offsets of group ${groupId} in ${others}`)
+  return { groupId, offsets: kept }
+}

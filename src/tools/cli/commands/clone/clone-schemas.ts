@@ -1,0 +1,66 @@
+import { hasCode } from '../../../../client/retry.js'
+import { ErrorCode } from '../../../../protocol/errors.js'
+import { listed } from '../../../../util/format.js'
+import { mapInBatches } from '../../../../util/map-in-batches.js'
+import type { CopiedSubject } from '../../../record-io/schemas/schema-copy.js'
+import { type SubjectSource, subjectsWith } from '../../../record-io/schemas/subject-history.js'
+import { openSchemaStore } from '../../context/schema-store.js'
+import { copySubjects, subjectsOfTopics } from '../init/copy-subjects.js'
+import type { CloneCall } from './options.js'
+import type { UsedSchemas } from './used-schemas.js'
+
+/** The registry of the source. */
+export class SourceRegistry {
+  private constructor(
+    /** Undefined if the registry has no subjects that this user can read. */
+    private readonly source: SubjectSource | undefined,
+    readonly close: () => Promise<void>,
+  ) {}
+
+  /** Sends a first request, so that a wrong address fails before any record is copied. */
+  static async open(call: CloneCall): Promise<SourceRegistry> {
+    const { schemas, formats } = await openSchemaStore(call)
+    const close = () => formats.close()
+    try {
+      const isEmpty = (await schemas.subjects({ deleted: true })).length === 0
+      return new SourceRegistry(isEmpty ? undefined : schemas, close)
+    } catch (error) {
+      if (hasCode((error as Error).cause, ErrorCode.TOPIC_AUTHORIZATION_FAILED))
+        return new SourceRegistry(undefined, close)
+      await close()
+      throw error
+    }
+  }
+
+  get hasSubjects(): boolean {
+    return this.source !== undefined
+  }
+
+  /** Reads the subjects of the topics and of their records. @throws RegistryError */
+  async copy(
+    topics: readonly string[],
+    used: UsedSchemas,
+    note: (message: string) => void,
+  ): Promise<readonly CopiedSubject[]> {
+    const { source } = this
+    if (source === undefined) {
+      if (used.value.size > 0) {
+        note(
+          `warning: the values seem to use schema ${[...used.value][0]}, but the clone has no schemas. To include them, repeat it with --schema-registry URL`,
+        )
+      }
+      return []
+    }
+    const { selected } = await subjectsOfTopics(source, topics, note)
+    const missing: string[] = []
+    const others = await mapInBatches([...new Set([...used.key, ...used.value])], async (id) => {
+      const subjects = await subjectsWith(source, id)
+      if (subjects.length === 0 && used.value.has(id)) missing.push(`${id}`)
+      // The schema of a key, such as "string", can be in the subjects of every topic.
+      return subjects.some((name) => selected.includes(name)) ? [] : subjects.slice(0, 1)
+    })
+    if (missing.length > 0)
+      note(`the values seem to use schemas that the source's registry lacks: ${listed(missing)}`)
+    return copySubjects(source, [...selected, ...others.flat()], note)
+  }
+}

@@ -1,0 +1,164 @@
+import type {
+  ClockModel,
+  Health,
+  ResetResult,
+  SnapshotModel,
+  Snapshots,
+} from '../../../embedded/control/models.js'
+import type { Of } from '../../../http/schema.js'
+import { type CommandForm, withOptions } from '../../context/command.js'
+import { hasControlUrl, path } from '../../context/control-client.js'
+import { findProject } from '../../discovery/project-discovery.js'
+import { UsageError } from '../../parsing/usage.js'
+import { parseDuration } from '../../parsing/values.js'
+import { cell, table, timeText } from '../../terminal/table.js'
+import { seedCommand } from './seed.js'
+
+const NO_ADDRESS = 'none'
+
+export const brokerControlCommands: readonly CommandForm[] = [
+  {
+    words: 'health',
+    help: 'Check that the broker is ready and show its address',
+    run: async ({ api }) => healthOutput(await api.get('/health')),
+  },
+  {
+    words: 'metrics',
+    help: 'Print metrics in the Prometheus text format',
+    run: async ({ api }) => {
+      const text: string = await api.get('/metrics')
+      return { json: text, lines: text.trimEnd().split('\n') }
+    },
+  },
+  {
+    words: 'clock',
+    help: 'Show the clock that drives sessions, transactions and retention',
+    run: async ({ api }) => clockOutput(await api.get('/clock')),
+  },
+  {
+    words: 'clock advance',
+    args: ['TIME'],
+    help: 'Advance a virtual clock, for example by 45s, 1.5h or 7d',
+    run: async ({ api, args: [time] }) => {
+      const advance = parseDuration(
+        time!,
+        (text) => `invalid duration '${text}': expected a value such as 45s, 1.5h or 7d`,
+      )
+      return clockOutput(await api.post('/clock', { advance }))
+    },
+  },
+  {
+    words: 'advertise',
+    args: ['HOST:PORT'],
+    help: `Advertise this address to clients; '${NO_ADDRESS}' advertises the address that each client connected to`,
+    run: async ({ api, args: [text] }) => {
+      const address = text === NO_ADDRESS ? null : text
+      const json = await api.put('/advertised-listeners', { address })
+      return {
+        json,
+        lines: [
+          address === null ? 'cleared the advertised address' : `advertised ${cell(address)}`,
+        ],
+      }
+    },
+  },
+  {
+    words: 'restart',
+    help: 'Restart the broker on the same port, keeping its data. To apply an edited project file, use samsa up',
+    run: async (call) => {
+      try {
+        return { json: await call.api.post('/restart'), lines: ['restarted'] }
+      } catch (error) {
+        const isUnspecified = !hasControlUrl(call.value('control'), call.environment)
+        if (!(error instanceof UsageError && isUnspecified && findProject())) throw error
+        throw new UsageError(
+          'this command needs a running broker whose project file has the key controlPort',
+          undefined,
+          [
+            'To apply edited files, run: samsa up',
+            'To restart the broker, run: samsa down && samsa up',
+          ],
+        )
+      }
+    },
+  },
+]
+
+/** Maximum number of deleted topics or groups to list. */
+const MAX_LISTED = 10
+
+export const testDataCommands: readonly CommandForm[] = [
+  seedCommand,
+  withOptions({
+    words: 'reset',
+    help: 'Restore the seeded state, stop all faults and clear the journal',
+    options: {
+      undo: { help: 'Undo the last reset or snapshot restore' },
+    },
+    run: async ({ api, has }) =>
+      !has('undo')
+        ? resetOutput('reset', await api.post('/reset'))
+        : resetOutput('undone', await api.post('/reset/undo')),
+  }),
+  {
+    words: 'snapshot',
+    help: 'Take a snapshot of topics, records and groups, kept until the broker stops',
+    run: async ({ api }) => snapshotsOutput(await api.post('/snapshots')),
+  },
+  {
+    words: 'snapshot list',
+    help: 'List snapshots',
+    run: async ({ api }) => snapshotsOutput(await api.get('/snapshots')),
+  },
+  {
+    words: 'snapshot restore',
+    args: ['ID'],
+    help: 'Restore a snapshot',
+    run: async ({ api, args: [id] }) => ({
+      json: await api.post(path`/snapshots/${id!}/restore`),
+      lines: [`restored snapshot ${cell(id)}`],
+    }),
+  },
+  {
+    words: 'snapshot delete',
+    args: ['ID'],
+    help: 'Delete a snapshot',
+    run: async ({ api, args: [id] }) => ({
+      json: await api.delete(path`/snapshots/${id!}`),
+      lines: [`deleted snapshot ${cell(id)}`],
+    }),
+  },
+]
+
+export function healthOutput(json: Of<typeof Health>) {
+  const { bootstrapServers, clusterId, profile } = json
+  const lines = [`ok: ${cell(bootstrapServers)}, cluster ${clusterId}, profile ${profile}`]
+  return { json, lines }
+}
+
+const clockOutput = (json: Of<typeof ClockModel>) => ({
+  json,
+  lines: [`${timeText(json.nowMs)}${json.isVirtual ? ', virtual' : ''}`],
+})
+
+/** Reports what a reset deleted and whether it can be undone. */
+function resetOutput(done: string, json: Of<typeof ResetResult>) {
+  const { topics = [], groups = [], undo } = json
+  const lines = [done]
+  if (topics.length > 0) lines.push(`deleted topics: ${abbreviate(topics)}`)
+  if (groups.length > 0) lines.push(`deleted groups: ${abbreviate(groups)}`)
+  if (undo === 'kept') lines.push('run samsa reset --undo to restore the previous state')
+  if (undo === 'impossible') lines.push('the previous state was too large to keep for --undo')
+  return { json, lines }
+}
+
+const abbreviate = (names: readonly string[]): string => {
+  const more = names.length > MAX_LISTED ? ` and ${names.length - MAX_LISTED} more` : ''
+  return names.slice(0, MAX_LISTED).map(cell).join(', ') + more
+}
+
+function snapshotsOutput(json: Of<typeof Snapshots | typeof SnapshotModel>) {
+  const snapshots = 'snapshots' in json ? json.snapshots : [json]
+  const rows = snapshots.map(({ id, topics, groups, bytes }) => [id, topics, groups, bytes])
+  return { json, lines: table(['SNAPSHOT', 'TOPICS', 'GROUPS', 'BYTES'], rows) }
+}

@@ -1,0 +1,89 @@
+import type { Entries, Entry, Warnings } from '../../../embedded/control/models.js'
+import type { Of } from '../../../http/schema.js'
+import { type CommandContext, type CommandForm, withOptions } from '../../context/command.js'
+import { hasControlUrl } from '../../context/control-client.js'
+import { tableWithNotes, timeText } from '../../terminal/table.js'
+import { escapeControls } from '../../terminal/terminal.js'
+import { showsTable } from '../common/common-options.js'
+
+const DEFAULT_MAX_ENTRIES = 1000
+
+export const journalCommands: readonly CommandForm[] = [
+  withOptions({
+    words: 'journal',
+    help: 'List recent requests and their outcomes, oldest first; --json includes the bodies',
+    options: {
+      api: { value: 'API', help: "Filter by Kafka API name, or '/**' for the schema registry" },
+      client: { value: 'CLIENT-ID', help: 'Filter by client ID or /regular expression/' },
+      error: { value: 'ERROR', help: 'Filter by response error' },
+      after: { value: 'NUMBER', help: 'List only entries after this number' },
+      num: {
+        value: 'N',
+        help: 'List only the last N entries (default: 1000 for a table on a terminal, or else all)',
+      },
+    },
+    aliases: { '--max': '--num' },
+    run: async (call) => {
+      const { api, value, integer, notify } = call
+      const max =
+        integer('num') ?? (showsTable(call) ? DEFAULT_MAX_ENTRIES : Number.MAX_SAFE_INTEGER)
+      const json = await api.get<Of<typeof Entries>>('/journal', {
+        api: value('api'),
+        clientId: value('client'),
+        error: value('error'),
+        after: integer('after'),
+        max,
+        bodies: call.has('json') ? undefined : 'false',
+      })
+      if (json.truncated && json.entries.length < max) {
+        notify('the journal is full and has evicted older entries')
+      } else if (json.truncated && !call.isGiven('num')) {
+        notify(`the output has only the last ${max} entries; use --num N for more`)
+      }
+      if (json.entries.length === 0) explainEmptyResult(call)
+      return { json, lines: journalTable(json.entries) }
+    },
+  }),
+  {
+    words: 'journal warnings',
+    help: 'List risky client behaviour, such as retries without idempotence, with its evidence',
+    run: async (call) => {
+      const json = await call.api.get<Of<typeof Warnings>>('/journal/warnings')
+      const lines = json.warnings.flatMap(({ message, evidence }) => [
+        message,
+        ...evidence.map(({ number, text }) => `  #${number} ${text}`),
+      ])
+      if (lines.length === 0) explainEmptyResult(call)
+      return { json, lines: lines.length === 0 ? ['no warnings'] : lines.map(escapeControls) }
+    },
+  },
+  {
+    words: 'journal clear',
+    help: 'Clear the journal',
+    run: async ({ api }) => ({
+      json: await api.delete('/journal'),
+      lines: ['cleared the journal'],
+    }),
+  },
+]
+
+function explainEmptyResult({ value, environment, notify }: CommandContext): void {
+  if (hasControlUrl(value('control'), environment)) return
+  notify(
+    'a broker without --control-port starts recording at the first use of its journal or console; earlier requests may be missing',
+  )
+}
+
+export function journalTable(entries: readonly Of<typeof Entry>[]): readonly string[] {
+  const rows = entries.map((entry) => [
+    entry.number,
+    timeText(entry.atMs),
+    entry.api.includes('/') ? entry.api : `${entry.api} v${entry.version}`,
+    entry.clientId,
+    entry.outcome ?? 'in flight',
+    entry.durationMs,
+    entry.errors.join(',') || '-',
+  ])
+  const notes = entries.map(({ reasons }) => reasons?.[0]?.message ?? '')
+  return tableWithNotes(['NUMBER', 'TIME', 'API', 'CLIENT', 'OUTCOME', 'MS', 'ERRORS'], rows, notes)
+}

@@ -1,0 +1,60 @@
+import { formatDuration } from '../../../../util/format.js'
+import type { LagAnalysis } from '../../../admin/inspect/lag-analysis.js'
+import { lagAnswers } from '../../../admin/inspect/lag-text.js'
+import { watchLag } from '../../../admin/inspect/lag-watch.js'
+import type { CommittedOffsets } from '../../../admin/models.js'
+import type { GroupDescription } from '../../../admin/views.js'
+import type { Of } from '../../../http/schema.js'
+import type { CommandContext } from '../../context/command.js'
+import { escapeControls } from '../../terminal/terminal.js'
+
+const MAX_ADVISED_MS = 240_000
+
+/** Returns the JSON fields and the lines about the age, the trend and the cause of a lag. */
+export async function explainLag(
+  call: CommandContext,
+  group: GroupDescription,
+  report: Of<typeof CommittedOffsets>,
+  watchMs: number | undefined,
+): Promise<{ readonly json: object; readonly lines: readonly string[] }> {
+  const { brokers } = await call.kafka()
+  // Without the control API, the start of a consumer that has not committed is unknown.
+  const hasStartOffsets =
+    report.uncommitted.every(({ lag }) => !lag) || (await call.findControlApi()) !== undefined
+  const onWatch = (maxMs: number): void => {
+    if (call.isTerminal)
+      call.notify(`measuring the rates for up to ${formatDuration(maxMs)}; --watch 0 skips this`)
+  }
+  const analysis = await watchLag(brokers, {
+    group,
+    report,
+    hasStartOffsets,
+    wallMs: call.recordTimeMs,
+    watchMs,
+    onWatch,
+  }).catch((error: Error) => {
+    call.notify(`the lag of group ${group.groupId} was not analyzed: ${error.message}`)
+    return undefined
+  })
+  if (analysis === undefined) return { json: {}, lines: [] }
+  if (analysis === 'caught-up')
+    return { json: {}, lines: ['', 'Trend:  The group has caught up meanwhile.'] }
+  const answers = lagAnswers(analysis)
+  const { age, trend, cause, remedy } = answers
+  const advice = watchAdvice(analysis)
+  const lines = [`Age:    ${age}`, `Trend:  ${trend}${advice}`, `Cause:  ${cause}`]
+  if (remedy !== null) lines.push(`Remedy: ${remedy}`)
+  return {
+    json: { lagAnalysis: { ...analysis, answers } },
+    lines: ['', ...lines.map(escapeControls)],
+  }
+}
+
+/** A consumer that commits once for each fetched batch can take as long as its oldest record has waited. */
+function watchAdvice({ oldest, trend, cause }: LagAnalysis): string {
+  const isMeasured = trend.kind !== 'unknown' && trend.kind !== 'no-commits'
+  if (isMeasured || cause.kind === 'no-members' || cause.kind === 'open-transaction') return ''
+  const ageMs = Math.min(oldest?.ageMs ?? 0, MAX_ADVISED_MS / 2)
+  const minutes = Math.ceil(Math.max(1, 2 * ageMs, 2 * trend.watchedMs) / 60_000)
+  return ` To measure it, add --watch ${minutes}m.`
+}

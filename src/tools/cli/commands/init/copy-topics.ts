@@ -1,0 +1,134 @@
+import type { ConfigTable } from '../../../../metadata/config/config-def.js'
+import { parseKey } from '../../../../metadata/config/parse.js'
+import { ConfigResourceType } from '../../../../metadata/config/resource.js'
+import { schemaValidationConfigs } from '../../../../metadata/config/schema-validation.js'
+import { topicConfigs } from '../../../../metadata/config/topic-configs.js'
+import { ErrorCode, KafkaError } from '../../../../protocol/errors.js'
+import { listed } from '../../../../util/format.js'
+import { mapInBatches } from '../../../../util/map-in-batches.js'
+import { byName, type ConfigEntry, ConfigSource, describeConfigs } from '../../../admin/configs.js'
+import type { ClusterClient } from '../../../cluster-client/cluster-client.js'
+import { hasInternalName } from '../../../cluster-client/topic-selection.js'
+import { UsageError } from '../../parsing/usage.js'
+
+const KNOWN_CONFIGS: ConfigTable = { ...topicConfigs, ...schemaValidationConfigs }
+const REPLICATION_CONFIG = /^min\.insync\.replicas$|\.replication\.throttled\.replicas$/
+const HOURS_CONFIG = /^(retention|segment|segment\.jitter)\.ms$/
+const TIERED_STORAGE_CONFIG = /^(remote|local)\./
+
+interface CopiedTopic {
+  readonly partitions: number
+  readonly configs?: Readonly<Record<string, string>>
+}
+
+interface CopyOptions {
+  readonly hasRegistry: boolean
+  /** Whether a value from a broker setting stays a broker setting. Otherwise, it becomes a topic config. */
+  readonly inheritsConfigs: boolean
+}
+
+export interface CopiedTopics {
+  readonly topics: ReadonlyMap<string, CopiedTopic>
+  /** The broker settings that the topics inherit, where the source does not use the default. */
+  readonly config: Readonly<Record<string, string>>
+  /** Sentences about the omitted topics and configs. */
+  readonly notes: readonly string[]
+}
+
+/** Reads the partition counts and explicit configs of a cluster's topics, as a seed for one broker. */
+export async function copyTopics(
+  cluster: ClusterClient,
+  isSelected: (name: string) => boolean,
+  { hasRegistry, inheritsConfigs }: CopyOptions,
+): Promise<CopiedTopics> {
+  /** The affected topics, by a description of the omission. */
+  const omissions = new Map<string, string[]>()
+  const omit = (description: string, topic: string): void => {
+    omissions.set(description, [...(omissions.get(description) ?? []), topic])
+  }
+  const selected: { name: string; partitions: number }[] = []
+  for (const { name, isInternal, partitions } of await cluster.topics()) {
+    if (name === null || !isSelected(name)) continue
+    if (isInternal || hasInternalName(name)) omit('internal topics', name)
+    else if (partitions.length === 0) omit('topics without partitions', name)
+    else selected.push({ name, partitions: partitions.length })
+  }
+  const config: Record<string, string> = {}
+  const topics = await mapInBatches(selected.sort(byName), async ({ name, partitions }) => {
+    const entries = await explicitConfigs(cluster, name)
+    if (entries === undefined)
+      omit('all configs, because the DescribeConfigs permission is missing', name)
+    const configs: Record<string, string> = {}
+    for (const entry of entries ?? []) {
+      const reason = reasonToOmit(entry, hasRegistry)
+      if (reason !== undefined) omit(`${entry.name}, because ${reason}`, name)
+      else if (entry.configSource === ConfigSource.DYNAMIC_TOPIC_CONFIG)
+        configs[entry.name] = entry.value!
+      else {
+        const setting = KNOWN_CONFIGS[entry.name]!.inherits
+        if (setting === undefined || !inheritsConfigs) configs[entry.name] = entry.value!
+        else config[setting] = entry.value!
+      }
+    }
+    return [name, { partitions, ...(Object.keys(configs).length > 0 && { configs }) }] as const
+  })
+  const notes = [...omissions].map(([what, names]) => `omitted ${what}: ${listed(names.sort())}`)
+  return { topics: new Map(topics), config, notes }
+}
+
+/** @returns undefined if the user may not read them */
+async function explicitConfigs(
+  cluster: ClusterClient,
+  topic: string,
+): Promise<ConfigEntry[] | undefined> {
+  try {
+    const all = await describeConfigs(cluster.client, ConfigResourceType.TOPIC, topic)
+    return all
+      .filter(
+        (each) => each.configSource === ConfigSource.DYNAMIC_TOPIC_CONFIG || isInherited(each),
+      )
+      .sort(byName)
+  } catch (error) {
+    const isDenied =
+      error instanceof KafkaError && error.code === ErrorCode.TOPIC_AUTHORIZATION_FAILED
+    if (isDenied) return undefined
+    throw error
+  }
+}
+
+/** Tests whether a broker setting gives a topic another value than samsa's default. */
+function isInherited({ name, value, configSource }: ConfigEntry): boolean {
+  const key = KNOWN_CONFIGS[name]
+  // Kafka reports the default as the source of a value from log.retention.hours or log.roll.hours.
+  const isDefault = configSource === ConfigSource.DEFAULT_CONFIG && !HOURS_CONFIG.test(name)
+  return !isDefault && value !== null && value !== String(key?.defaultValue)
+}
+
+/** Returns undefined for a config that can be copied. */
+export function reasonToOmit(
+  { name, value, isSensitive }: Pick<ConfigEntry, 'name' | 'value' | 'isSensitive'>,
+  hasRegistry: boolean,
+): string | undefined {
+  if (isSensitive || value === null) return 'its value is secret'
+  if (REPLICATION_CONFIG.test(name)) return 'one broker has no other replicas'
+  if (TIERED_STORAGE_CONFIG.test(name)) return 'samsa has no tiered storage'
+  if (!Object.hasOwn(KNOWN_CONFIGS, name) || KNOWN_CONFIGS[name]!.ignored)
+    return 'samsa does not support it'
+  if (Object.hasOwn(schemaValidationConfigs, name) && !hasRegistry)
+    return 'it requires --schema-registry'
+  try {
+    parseKey(name, KNOWN_CONFIGS[name]!, value)
+    return undefined
+  } catch {
+    return `samsa does not accept the value ${value}`
+  }
+}
+
+/** Parses `--topics`. A list with commas is accepted too. @throws UsageError */
+export function topicPattern(text: string): RegExp {
+  try {
+    return new RegExp(`^(?:${/[{[]/.test(text) ? text : text.replaceAll(',', '|')})$`)
+  } catch {
+    throw new UsageError(`--topics ${text}: expected a regular expression, such as 'shop.*'`)
+  }
+}

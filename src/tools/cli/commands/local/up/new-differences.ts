@@ -1,0 +1,32 @@
+import { DiskError } from '../../../../../env/disk/disk.js'
+import { jsonDigest } from '../../../../embedded/seed/digests.js'
+import type { SeedDifference } from '../../../../embedded/seed/seed-comparison.js'
+import { type BrokerState, dataDirectoriesOf } from '../../../discovery/broker-record.js'
+import { readMarker, writeMarker } from '../../../discovery/data-directory.js'
+import { describeDifferences } from '../../../discovery/seed-differences.js'
+
+/** Maximum number of former differences that the marker retains, because they return with their branch. */
+const MAX_FORMER = 1000
+
+const digestOf = ({ resource, name, kind, text, revision }: SeedDifference): string =>
+  jsonDigest([resource, name, kind === 'expired' ? kind : text, revision])
+
+/** Describes the differences that `samsa up` has not reported for this data directory, and records them. */
+export function describeNewDifferences(state: BrokerState): string | undefined {
+  const { differences = [] } = state
+  const [data] = dataDirectoriesOf(state)
+  const marker = data === undefined ? undefined : readMarker(data)
+  const reported = new Set(marker?.reported)
+  const added = differences.filter((each) => !reported.has(digestOf(each)))
+  if (marker !== undefined && added.length > 0) {
+    const current = differences.map(digestOf)
+    for (const digest of current) reported.delete(digest)
+    try {
+      writeMarker(data!, { ...marker, reported: [...[...reported].slice(-MAX_FORMER), ...current] })
+    } catch (error) {
+      // The next `samsa up` reports them again.
+      if (!(error instanceof DiskError)) throw error
+    }
+  }
+  return describeDifferences(state, added)
+}

@@ -1,0 +1,292 @@
+import { inlineExecutor } from '../../../../env/threads/executor.js'
+import { contentBytes } from '../../../../protocol/records/record.js'
+import type { RecordModel } from '../../../admin/models.js'
+import {
+  type DecodedParts,
+  partsOf,
+  type RecordData,
+} from '../../../record-io/display/record-filter.js'
+import { decodeWithFile } from '../../../record-io/schemas/local-schema.js'
+import type { SpanDecoder } from '../../../record-io/schemas/span-decoder.js'
+import type { DecodedText, ReaderSchema } from '../../../schema-registry/decoding/data-job.js'
+import { type DecodedData, decodedData } from '../../../schema-registry/decoding/decoder.js'
+import {
+  encodedData,
+  hasSizeOfLong,
+  isPlainValue,
+} from '../../../schema-registry/decoding/framing.js'
+import { Formats } from '../../../schema-registry/formats.js'
+import type { SchemaType } from '../../../schema-registry/model.js'
+import { RegistryError } from '../../../schema-registry/registry-error.js'
+import { openSchemaStore, type SchemaStore } from '../../context/schema-store.js'
+import { UsageError } from '../../parsing/usage.js'
+import type { ReadCall } from './options.js'
+
+const PARTS = ['key', 'value'] as const
+type Part = (typeof PARTS)[number]
+/** A JSON string, or whitespace outside of one. */
+const STRING_OR_SPACE = /("[^"\\]*(?:\\.[^"\\]*)*")|\s+/g
+
+export interface DecodedRecord {
+  readonly model: RecordModel
+  readonly data: RecordData
+  /** JSON on one line, with every digit of its numbers. */
+  readonly decoded: DecodedParts
+  /** The Protobuf message types, unless they are the first in their schema. */
+  readonly messages: Readonly<Record<`${Part}Message`, string | undefined>>
+}
+
+/** A failed registry is not requested again for this time, because its retries would delay every chunk. */
+const OUTAGE_MS = 60_000
+const NO_DATA: RecordData = { key: null, value: null, headers: [] }
+const DECODED_OVERHEAD_BYTES = 800
+
+/** Estimates the memory for a record with content of this size, which is held as bytes and as text. */
+export const heldBytes = (content: number): number => 2 * content + DECODED_OVERHEAD_BYTES
+
+export const heldBytesOf = ({ data, decoded: { key = '', value = '' } }: DecodedRecord): number =>
+  heldBytes(contentBytes(data)) + key.length + value.length
+
+/** The local schema files and the registry, which all topics of a command share. */
+export class SchemaSources {
+  #store: Promise<SchemaStore> | undefined
+
+  private constructor(
+    private readonly call: ReadCall,
+    /** Decodes on this thread, because a command has no other work, and a worker would copy all data twice. */
+    readonly formats: Formats,
+    readonly local: Readonly<Record<Part, ReaderSchema | undefined>>,
+  ) {}
+
+  /** @throws Error if a schema file is invalid */
+  static async open(call: ReadCall): Promise<SchemaSources> {
+    const formats = new Formats(inlineExecutor)
+    const key = await readerSchema(call, formats, 'key')
+    const value = await readerSchema(call, formats, 'value')
+    if (call.isGiven('proto-path') && key?.type !== 'PROTOBUF' && value?.type !== 'PROTOBUF') {
+      throw new UsageError('--proto-path requires a .proto file in --value-schema or --key-schema')
+    }
+    return new SchemaSources(call, formats, { key, value })
+  }
+
+  store(): Promise<SchemaStore> {
+    this.#store ??= openSchemaStore(this.call)
+    return this.#store
+  }
+
+  async close(): Promise<void> {
+    await (await this.#store?.catch(() => undefined))?.formats.close()
+  }
+}
+
+export interface DecoderOptions {
+  readonly topic: string
+  /** Whether to leave keys and values undecoded. */
+  readonly isRaw: boolean
+  readonly notify: (message: string) => void
+  /** Receives the schemas with which values have been decoded. */
+  readonly spans: SpanDecoder | undefined
+}
+
+/** Decodes the keys and values of one topic, with local schema files or the schemas that they reference. */
+export class RecordDecoder {
+  readonly #failedParts = new Set<Part>()
+  #hasReportedLong = false
+  #hasReportedWriter = false
+  #outage: { readonly error: RegistryError; readonly untilMs: number } | undefined
+  #firstPlain: RecordModel | undefined
+  #hasSerialized = false
+
+  constructor(
+    private readonly call: ReadCall,
+    private readonly sources: SchemaSources,
+    private readonly options: DecoderOptions,
+  ) {}
+
+  /**
+   * Makes no request unless a record references a schema.
+   *
+   * @throws RegistryError if an explicitly specified registry fails
+   */
+  async decode(models: readonly RecordModel[]): Promise<readonly DecodedRecord[]> {
+    const records = models.map(recordData)
+    const texts = async (part: Part): Promise<readonly (DecodedText | undefined)[]> => {
+      if (this.options.isRaw) return []
+      const registered = await this.#lookUp(records, part)
+      const results = await this.#withFile(registered, records, part)
+      return results.map((result, i) => result && this.#jsonOf(result, part, models[i]!))
+    }
+    const [keys, values] = [await texts('key'), await texts('value')]
+    if (this.sources.local.value === undefined)
+      this.#reportPlain(
+        models[records.findIndex(isPlainValue)],
+        values.some((each) => each && 'json' in each),
+      )
+    return models.map((model, i) => {
+      const messages = { keyMessage: messageOf(keys[i]), valueMessage: messageOf(values[i]) }
+      return { model, data: records[i]!, decoded: partsOf(keys[i], values[i]), messages }
+    })
+  }
+
+  /** Whether {@link decode} would neither change nor report a further record that references no schema. */
+  get ignoresPlain(): boolean {
+    return this.sources.local.key === undefined && this.#firstPlain !== undefined
+  }
+
+  /** Tests whether {@link decode} would neither change nor report a record. */
+  ignores(record: RecordData): boolean {
+    if (!this.ignoresPlain) return false
+    return encodedData(record, 'key') === undefined && encodedData(record, 'value') === undefined
+  }
+
+  async #lookUp(
+    records: readonly RecordData[],
+    part: Part,
+  ): Promise<readonly (DecodedText | undefined)[]> {
+    const encoded = records.map((record) => encodedData(record, part))
+    if (encoded.every((each) => each === undefined)) return []
+    const { schemas, isRemote } = await this.sources.store()
+    const { formats, local } = this.sources
+    const nowMs = this.call.clock.monotonicMs()
+    try {
+      if (this.#outage && nowMs < this.#outage.untilMs) throw this.#outage.error
+      const reader = local[part]
+      const withTypes = this.call.isGiven(part === 'key' ? 'key-filter' : 'filter')
+      const subject = `${this.options.topic}-${part}`
+      const results = await decodedData(schemas, formats, subject, encoded, { withTypes, reader })
+      if (encoded.every((each) => !each || hasSizeOfLong(each))) this.#reportLongs(results, part)
+      if (part === 'value' && reader === undefined) await this.#addSpanSchemas(results, subject)
+      return results
+    } catch (error) {
+      // Without --schema-registry, decoding is best effort.
+      if (this.call.isGiven('schema-registry') || !(error instanceof RegistryError)) throw error
+      if (isRemote && error !== this.#outage?.error)
+        this.#outage = { error, untilMs: nowMs + OUTAGE_MS }
+      return encoded.map((each) => each && { problem: error.message })
+    }
+  }
+
+  async #addSpanSchemas(results: readonly (DecodedData | undefined)[], subject: string) {
+    const { spans } = this.options
+    const { schemas } = await this.sources.store()
+    for (const result of results) {
+      if (result === undefined || 'problem' in result || !spans?.needs(result.schema.id)) continue
+      // The schema of a GUID has no id in the HTTP API.
+      if (result.schema.id === undefined) continue
+      const schema = await schemas.schemaById(result.schema.id, { subject })
+      await spans.add(result.schema.id, schema.schemaType, await schemas.source(schema))
+    }
+  }
+
+  /** Decodes with the schema file alone where the registry does not have the writer's schema. */
+  async #withFile(
+    registered: readonly (DecodedText | undefined)[],
+    records: readonly RecordData[],
+    part: Part,
+  ): Promise<readonly (DecodedText | undefined)[]> {
+    const file = this.sources.local[part]
+    if (file === undefined) return registered
+    const isSettled = (i: number): boolean => {
+      const result = registered[i]
+      return result !== undefined && ('json' in result || result.isForReader === true)
+    }
+    const others = records.map((record, i) => (isSettled(i) ? NO_DATA : record))
+    const { results, hasSkippedId } = await decodeWithFile(file, others, part)
+    if (hasSkippedId && !this.#hasReportedWriter) {
+      this.#hasReportedWriter = true
+      this.options.notify(
+        `the registry has no matching schema for the id of some ${part}s, so they are read as if ${this.call.value(`${part}-schema`)} had written them. If the registry is elsewhere, add --schema-registry URL`,
+      )
+    }
+    return results.map((result, i) => (isSettled(i) ? registered[i] : result))
+  }
+
+  /** Reports once that values with and without a schema are mixed. */
+  #reportPlain(plain: RecordModel | undefined, hasSerialized: boolean): void {
+    if (this.#firstPlain && this.#hasSerialized) return
+    this.#firstPlain ??= plain
+    this.#hasSerialized ||= hasSerialized
+    if (!this.#firstPlain || !this.#hasSerialized) return
+    const { partition, offset } = this.#firstPlain
+    this.options.notify(
+      `the value at partition ${partition}, offset ${offset} has no schema, unlike others; schema registry deserializers reject such records`,
+    )
+  }
+
+  /** Reports 8-byte data that was decoded although its schema is not registered for the topic. */
+  #reportLongs(results: readonly (DecodedData | undefined)[], part: Part): void {
+    const subject = `${this.options.topic}-${part}`
+    const found = results.find((each) => each && 'json' in each && each.schema.subject !== subject)
+    if (found === undefined || this.#hasReportedLong) return
+    this.#hasReportedLong = true
+    this.options.notify(
+      `8-byte ${part}s are decoded with schema ${found.schema.id}, but may be 64-bit integers that only start like its id; use --raw to see the bytes`,
+    )
+  }
+
+  /** Reports only the first failure, because the other records usually fail in the same way. */
+  #jsonOf(result: DecodedText, part: Part, { partition, offset }: RecordModel): DecodedText {
+    if ('json' in result) {
+      // Only the text of a JSON Schema record can have spaces.
+      const isCompact = result.types !== undefined || !/\s/.test(result.json)
+      return isCompact ? result : { ...result, json: result.json.replace(STRING_OR_SPACE, '$1') }
+    }
+    if (this.#failedParts.has(part)) return result
+    this.#failedParts.add(part)
+    this.options.notify(
+      `cannot decode the ${part} at partition ${partition}, offset ${offset}: ${result.problem}; such records are shown and filtered as raw bytes`,
+    )
+    return result
+  }
+}
+
+const messageOf = (text: DecodedText | undefined): string | undefined =>
+  text && 'json' in text ? text.message : undefined
+
+async function readerSchema(
+  call: ReadCall,
+  formats: Formats,
+  part: Part,
+): Promise<ReaderSchema | undefined> {
+  const [name, message] = [call.value(`${part}-schema`), call.value(`${part}-message`)]
+  const typeOf = (type: SchemaType = 'AVRO'): SchemaType => {
+    if (message === undefined || type === 'PROTOBUF') return type
+    throw new UsageError(`--${part}-message requires a .proto file in --${part}-schema`)
+  }
+  if (name === undefined) {
+    typeOf()
+    return undefined
+  }
+  const { loadSchemaFile } = await import('../common/schema-file.js')
+  const protoPaths = call.values('proto-path')
+  const load = (choose: typeof typeOf) =>
+    loadSchemaFile(formats, name, { typeOf: choose, protoPaths })
+  // Avro schemas are often saved as .json, and only an Avro reader needs the file to decode.
+  const asAvro = /\.json$/i.test(name) && (await load(() => typeOf('AVRO')).catch(() => undefined))
+  const { schemaType: type, source } = asAvro || (await load(typeOf))
+  if (type === 'PROTOBUF') {
+    const { problem } = await formats.encode(type, source, [], message)
+    if (problem !== undefined) throw new Error(`${name}: ${problem}`)
+  }
+  return { type, source, message }
+}
+
+const recordData = (record: RecordModel): RecordData => ({
+  key: toBytes(record.key, record.keyBase64),
+  value: toBytes(record.value, record.valueBase64),
+  headers: record.headers.map(({ name, value, valueBase64 }) => {
+    return { key: name, value: toBytes(value, valueBase64) }
+  }),
+})
+
+function toBytes(text: string | null, base64: string | undefined): Buffer | null {
+  if (base64 !== undefined) return Buffer.from(base64, 'base64')
+  return text === null ? null : Buffer.from(text)
+}
+
+export const undecodedRecord = (model: RecordModel): DecodedRecord => ({
+  model,
+  data: recordData(model),
+  decoded: {},
+  messages: { keyMessage: undefined, valueMessage: undefined },
+})

@@ -1,0 +1,262 @@
+import { ErrorCode, KafkaError } from '../../../../protocol/errors.js'
+import { counted } from '../../../../util/format.js'
+import { knownTopic } from '../../../cluster-client/metadata.js'
+import { InvalidValueError } from '../../../record-io/schemas/schema-serializer.js'
+import { PackedRecords } from '../../../record-io/write/packed-records.js'
+import { recreatedTargetError, shortId } from '../../../record-io/write/write-progress.js'
+import type { CommandOutput } from '../../context/command.js'
+import type { KafkaOperations } from '../../context/kafka-operations.js'
+import { openSchemaStore, type SchemaStore } from '../../context/schema-store.js'
+import { UsageError } from '../../parsing/usage.js'
+import type { LineBlock } from '../../terminal/input-lines.js'
+import { cell } from '../../terminal/table.js'
+import { errorLine, isStdinTerminal } from '../../terminal/terminal.js'
+import { refuseRepeated } from '../common/common-options.js'
+import { InterruptedError, interruptible } from './guarded-write.js'
+import { lineConverter } from './line-converter.js'
+import { type ConvertLines, type LineWindow, LineWindows } from './line-windows.js'
+import type { ProduceCall, ProduceOption } from './options.js'
+import { ProducedLines } from './produced-lines.js'
+import { inputBlocks, notifyReplacedBytes } from './record-input.js'
+import { notifyKcatPartitioner } from './spelling-notices.js'
+import { checkSubjectOptions } from './subject-serializer.js'
+import { WriteWatch } from './write-watch.js'
+
+/** Maximum number of partitions that the confirmation lists. */
+const MAX_LISTED = 4
+
+interface WrittenRange {
+  readonly partition: number
+  readonly firstOffset: number
+  readonly lastOffset: number
+}
+
+/** Produces records to a topic, and collects the facts for the confirmation. */
+class ReportingProducer {
+  #areTombstones = true
+  #createdTopic = false
+  /** By partition. */
+  readonly #ranges = new Map<number, WrittenRange>()
+  readonly #watch: WriteWatch
+  /** Guards each batch. */
+  readonly #unlessInterrupted: ReturnType<typeof interruptible>
+  /** Guards a whole write, which also waits for metadata and a producer id. */
+  readonly #unlessAbandoned: ReturnType<typeof interruptible>
+
+  constructor(
+    call: ProduceCall,
+    private readonly operations: KafkaOperations,
+    private readonly topic: string,
+    private readonly written: ProducedLines,
+  ) {
+    this.#unlessInterrupted = interruptible(call)
+    this.#unlessAbandoned = interruptible(call)
+    const warn = (loss: string): void => call.printStderr(errorLine(`warning: ${loss}`))
+    this.#watch = new WriteWatch(operations.brokers, warn)
+  }
+
+  async finish(): Promise<void> {
+    await this.#watch.finish()
+  }
+
+  async write(window: LineWindow): Promise<void> {
+    const { written } = this
+    const { records } = window
+    const send = async (): Promise<void> => {
+      if (written.count === 0) this.#createdTopic = await this.#isTopicMissing()
+      await this.#produceBatches(window)
+    }
+    try {
+      if (records.count > 0) await this.#unlessAbandoned(send)
+      else written.finish(window.blocks)
+    } catch (error) {
+      if (!(error instanceof Error)) throw error
+      written.addTo(error)
+      throw error
+    }
+    for (let row = 0; row < records.count && this.#areTombstones; row++)
+      this.#areTombstones = records.recordAt(row).value === null
+  }
+
+  async #produceBatches(window: LineWindow): Promise<void> {
+    const { topic, written, operations: kafka } = this
+    const divide = (partitions: number) => written.rounds(window, partitions)
+    const batches = await kafka.produceRows(topic, divide, async (batch, send) => {
+      written.topicId ??= shortId(kafka.brokers.knownTopicId(topic))
+      const produced = await written.track(batch, () => this.#unlessInterrupted(send))
+      this.#watch.acknowledged(topic, produced)
+      return produced
+    })
+    for (const { partition, offset, count } of batches) {
+      const firstOffset = this.#ranges.get(partition)?.firstOffset ?? offset
+      this.#ranges.set(partition, { partition, firstOffset, lastOffset: offset + count - 1 })
+    }
+  }
+
+  get json(): { produced: number; createdTopic: boolean; partitions: WrittenRange[] } {
+    const partitions = [...this.#ranges.values()].sort((a, b) => a.partition - b.partition)
+    return { produced: this.written.count, createdTopic: this.#createdTopic, partitions }
+  }
+
+  get sentence(): string {
+    const { produced, createdTopic, partitions } = this.json
+    const areTombstones = produced > 0 && this.#areTombstones
+    const records = counted(produced, areTombstones ? 'tombstone' : 'record')
+    const change = createdTopic
+      ? `created topic ${this.topic} and produced ${records}`
+      : `produced ${records} to ${this.topic}`
+    if (partitions.length === 0) return change
+    if (partitions.length > MAX_LISTED) return `${change} (${partitions.length} partitions)`
+    return `${change} (${partitions.map(rangeText).join('; ')})`
+  }
+
+  async #isTopicMissing(): Promise<boolean> {
+    const { brokers } = this.operations
+    const [found] = await brokers.withFailover(() => brokers.topics([this.topic]))
+    return found!.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+  }
+}
+
+const rangeText = ({ partition, firstOffset, lastOffset }: WrittenRange): string =>
+  firstOffset === lastOffset
+    ? `partition ${partition}, offset ${firstOffset}`
+    : `partition ${partition}, offsets ${firstOffset}-${lastOffset}`
+
+/** Produces the arguments, or else the lines of a file or of stdin. */
+export async function produceInput(call: ProduceCall): Promise<CommandOutput> {
+  checkOptions(call)
+  refuseRepeated(call, ['partition', 'key'])
+  notifyKcatPartitioner(call)
+  notifyReplacedBytes(call)
+  let store: SchemaStore | undefined
+  // It connects, which must wait until the options have proved valid.
+  const openStore = async (): Promise<SchemaStore> => {
+    store = await openSchemaStore(call)
+    return store
+  }
+  try {
+    const { json, sentence } = await produce(call, openStore)
+    return { json, lines: [cell(sentence)] }
+  } finally {
+    await store?.formats.close()
+  }
+}
+
+function checkOptions(call: ProduceCall): void {
+  const require = (option: ProduceOption, ...anyOf: ProduceOption[]): void => {
+    if (!call.isGiven(option) || anyOf.some(call.isGiven)) return
+    throw new UsageError(`--${option} requires --${anyOf.join(' or --')}`)
+  }
+  checkSubjectOptions(call)
+  for (const option of ['key-subject', 'key-version', 'key-message'] as const)
+    require(option, 'key', 'key-separator', 'format')
+}
+
+async function produce(
+  call: ProduceCall,
+  openStore: () => Promise<SchemaStore>,
+): Promise<ReportingProducer> {
+  const [topic, ...values] = call.args
+  const unit = values.length > 0 ? 'value' : 'line'
+  const convert = await lineConverter(call, openStore)
+  const written = new ProducedLines(topic!, call.integer('partition'), unit, call.value('resume'))
+  if (written.topicId !== undefined) await requireSameTarget(call, written.topicId)
+  const producer = new ReportingProducer(call, await call.kafka(), topic!, written)
+  const unlessInterrupted = interruptible(call, 0)
+  const windows = inputWindows(call, written, convert)
+  try {
+    for (;;) {
+      const { done, value } = await reportingInput(call, written, () =>
+        unlessInterrupted(() => windows.next()),
+      )
+      if (done) break
+      await producer.write(value)
+    }
+  } finally {
+    windows.close()
+  }
+  await producer.finish()
+  return producer
+}
+
+interface InputWindows {
+  next(): Promise<IteratorResult<LineWindow>>
+  close(): void
+}
+
+/** Returns the lines that earlier attempts have not finished. @throws UsageError */
+function inputWindows(
+  call: ProduceCall,
+  written: ProducedLines,
+  convert: ConvertLines,
+): InputWindows {
+  let stdin: ReturnType<ProduceCall['input']> | undefined
+  const blocks = inputBlocks(call, () => {
+    stdin = call.input()
+    return stdin
+  })
+  let later: LineWindows | undefined
+  async function* windows(): AsyncGenerator<LineWindow> {
+    const [open, rest] = await written.skip(blocks)
+    if (open.count > 0) {
+      const records = new PackedRecords()
+      await convert(open, records)
+      yield { blocks: [open], records }
+    }
+    later = new LineWindows(startingWith(rest, blocks), convert)
+    for (let window = await later.next(); window; window = await later.next()) yield window
+  }
+  const all = windows()
+  return {
+    next: () => all.next(),
+    close: () => {
+      later?.stop()
+      // A read that is still waiting would keep the process running.
+      stdin?.destroy?.()
+      void blocks.return(undefined).catch(() => {})
+    },
+  }
+}
+
+async function* startingWith(
+  first: LineBlock,
+  blocks: AsyncIterable<LineBlock>,
+): AsyncGenerator<LineBlock> {
+  if (first.count > 0) yield first
+  yield* blocks
+}
+
+/** Runs a read. If it fails or Ctrl-C ends it, the error reports the written lines. */
+async function reportingInput<T>(
+  call: ProduceCall,
+  written: ProducedLines,
+  read: () => Promise<T>,
+): Promise<T> {
+  try {
+    return await read()
+  } catch (cause) {
+    if (!(cause instanceof Error)) throw cause
+    const isInvalid = cause instanceof InvalidValueError
+    const error = isInvalid
+      ? new Error(`${written.unit} ${cause.index + 1}: ${cause.message}`, { cause })
+      : cause
+    const isInterrupted = error instanceof InterruptedError
+    const isTyped = isStdinTerminal() && !call.isGiven('file')
+    if (isInterrupted && !isTyped && written.count > 0) written.addTo(error)
+    else if (isInterrupted || isInvalid || written.count > 0)
+      written.addSummaryTo(error, !isTyped && !isInterrupted)
+    throw error
+  }
+}
+
+async function requireSameTarget(call: ProduceCall, expectedId: string): Promise<void> {
+  const topic = call.args[0]!
+  try {
+    const { topicId } = await knownTopic((await call.kafka()).brokers, topic)
+    if (shortId(topicId) === expectedId) return
+  } catch (error) {
+    if (!(error instanceof KafkaError)) throw error
+    if (error.code !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) throw error
+  }
+  throw recreatedTargetError(topic)
+}

@@ -1,0 +1,92 @@
+import { parseTimeOfDay } from '../../../../util/time-of-day.js'
+import { END, FIRST, type Position } from '../../../admin/position.js'
+import type { TimeRange } from '../../../cluster-client/consumer/time-range.js'
+import { UsageError } from '../../parsing/usage.js'
+import { parsePosition } from '../../parsing/values.js'
+import type { ReadCall } from './options.js'
+
+/** The part of a topic that a command reads. */
+export interface RecordRange {
+  readonly partition: number | undefined
+  readonly from: Position
+  /** The number of offsets to add to `from` in each partition. */
+  readonly shift: number
+  /** The exclusive end, if one is specified. */
+  readonly until: Position | undefined
+  /** Whether times are only positions, so that the timestamps of the records between them do not matter. */
+  readonly isByPosition: boolean
+}
+
+/** kafkactl's `PARTITION=OFFSET`. */
+export const PARTITION_OFFSET = /^(\d{1,9})=(\d+)$/
+/** rpk's `START:END`. A time can contain colons, so it can be followed only by `:end`. */
+const START_END = /^(start|[-+]?\d*|@.+(?=:end$)):(end|\d*)$/
+
+/** Parses `--partition`, `--from` and `--until`. @throws UsageError */
+export function parseRange(call: ReadCall): RecordRange {
+  const nowMs = call.clock.now()
+  const until = call.value('until')
+  const range: RecordRange = {
+    partition: call.integer('partition'),
+    from: FIRST,
+    shift: 0,
+    until: until === undefined ? undefined : parsePosition('until', until, nowMs),
+    isByPosition: call.has('by-position'),
+  }
+  // kcat repeats the option to specify both ends.
+  for (const text of call.values('from')) {
+    const part = parseFrom(isTimeOfDay(call, text, range) ? `@${text}` : text, nowMs)
+    if (part.partition !== undefined && part.partition !== (range.partition ?? part.partition)) {
+      throw new UsageError(`--from ${text}: only one partition can be selected`)
+    }
+    Object.assign(range, part)
+  }
+  const { fromMs = -Infinity, untilMs = Infinity } = timesOf(range)
+  const [first, end] = [range.from, range.until ?? END]
+  const hasReversedOffsets = 'offset' in first && 'offset' in end && end.offset < first.offset
+  if (untilMs < fromMs || hasReversedOffsets)
+    throw new UsageError('--until is before --from, so no record can match')
+  if (range.until !== undefined && call.has('follow')) {
+    throw new UsageError('--follow cannot be used with an end position')
+  }
+  return range
+}
+
+export const timesOf = ({ from, until = END }: RecordRange): TimeRange => ({
+  fromMs: 'timeMs' in from ? from.timeMs : undefined,
+  untilMs: 'timeMs' in until ? until.timeMs : undefined,
+})
+
+/** Returns the times with which the records are compared. */
+export const selectedTimes = (range: RecordRange): TimeRange =>
+  range.isByPosition ? {} : timesOf(range)
+
+/** Whether a start such as `10:30` could be a time of day, as well as a range of offsets. */
+const isAmbiguous = (call: ReadCall, text: string): boolean =>
+  call.written.some((each) => /^--from(=|$)/.test(each)) &&
+  START_END.test(text) &&
+  parseTimeOfDay(text, 0) !== undefined
+
+/** `10:00` cannot be a range of offsets, and `10:30` is none if there is an end time. @throws UsageError otherwise */
+function isTimeOfDay(call: ReadCall, text: string, range: RecordRange): boolean {
+  if (!isAmbiguous(call, text)) return false
+  const [start, end] = text.split(':').map(Number) as [number, number]
+  if (timesOf(range).untilMs !== undefined || start > end) return true
+  throw new UsageError(
+    `--from ${text} is ambiguous. For a time of day, write --from @${text}. For offsets, write --from ${start} --until ${end}`,
+  )
+}
+
+function parseFrom(text: string, nowMs: number): Partial<RecordRange> {
+  const [, partition, offset] = PARTITION_OFFSET.exec(text) ?? []
+  if (offset !== undefined) return { partition: Number(partition), ...parseFrom(offset, nowMs) }
+  const [, start, end] = START_END.exec(text) ?? []
+  if (end !== undefined) {
+    const until = end && { until: parsePosition('from', end, nowMs) }
+    return { ...parseFrom(start || 'start', nowMs), ...until }
+  }
+  if (/^e@\d{1,13}$/.test(text)) return { until: { timeMs: Number(text.slice(2)) } }
+  if (/^[-+]\d+$/.test(text))
+    return { from: text.startsWith('-') ? END : FIRST, shift: Number(text) }
+  return { from: parsePosition('from', text, nowMs), shift: 0 }
+}

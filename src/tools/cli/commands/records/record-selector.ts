@@ -1,0 +1,180 @@
+import type { RecordSpan, SkipRecord } from '../../../../protocol/records/record.js'
+import { printJson } from '../../../../util/json.js'
+import type { RecordModel } from '../../../admin/models.js'
+import { byteFilter } from '../../../record-io/display/byte-filter.js'
+import { type FindObstacle, obstacleFinder } from '../../../record-io/display/filter-obstacle.js'
+import type { RecordFilter } from '../../../record-io/display/record-filter.js'
+import {
+  type FindMatches,
+  matchFinder,
+  type RecordMatch,
+} from '../../../record-io/display/record-matches.js'
+import {
+  mergeUntested,
+  NO_UNTESTED,
+  summarizeUntested,
+  type UntestedRecords,
+  untestedWarnings,
+} from '../../../record-io/display/untested-records.js'
+import { SpanDecoder } from '../../../record-io/schemas/span-decoder.js'
+import { mayStartWithSchemaId, plainSpanTest } from '../../../schema-registry/decoding/framing.js'
+import { withUsageErrors } from '../../parsing/usage.js'
+import { type CommandFilters, commandFilters } from './command-filters.js'
+import type { ReadCall } from './options.js'
+import { type DecodedRecord, RecordDecoder, SchemaSources } from './record-decoder.js'
+
+/** Maximum number of records that are decoded together. */
+const CHUNK_RECORDS = 2000
+
+export interface SelectorMode {
+  /** Whether the read has no end, so that problems are reported as they occur. */
+  readonly follows: boolean
+  /** Whether the command can read several topics, so that a message must name its topic. */
+  readonly isSeveral: boolean
+  /** Whether to leave keys and values undecoded. */
+  readonly isRaw: boolean
+  /** Receives the warning about records that the filter could not test. */
+  readonly warn: (warning: string) => void
+  /** Replaces `warn` if the filter has skipped some of them. */
+  readonly onLoss?: ((message: string) => void) | undefined
+}
+
+/** Decodes the records of one topic, and applies the filters of a command. */
+export interface TopicSelector {
+  select(models: readonly RecordModel[]): AsyncIterable<readonly DecodedRecord[]>
+  /** Whether the command has no filter. */
+  readonly selectsAll: boolean
+  /** Decodes records that have been selected before. */
+  decode(models: readonly RecordModel[]): Promise<readonly DecodedRecord[]>
+  /** Rules out most records that `select` would, at less cost. */
+  readonly mayMatch: RecordFilter
+  /** Rules out most of those before they are decoded, if the filters allow it. Each read needs its own. */
+  createSkipper(): SkipRecord | undefined
+  /** Tests whether `select` would return a record without decoding or reporting anything. */
+  passesAsStored(span: RecordSpan): boolean
+  /** Returns the decoded value, if `select` would return the record with only that, and report nothing. */
+  decodedValue(span: RecordSpan): string | undefined
+}
+
+/** The filters of a command, and the problems that they have met in any topic. */
+export class RecordSelector {
+  readonly #findObstacle: FindObstacle
+  #findMatches: FindMatches | undefined
+  readonly #topics = new Map<string, TopicSelector>()
+  readonly #untested = new Map<string, UntestedRecords>()
+  readonly #reported = new Set<string>()
+
+  private constructor(
+    private readonly call: ReadCall,
+    private readonly mode: SelectorMode,
+    private readonly sources: SchemaSources,
+    private readonly filters: CommandFilters,
+  ) {
+    this.#findObstacle = obstacleFinder(mode.isRaw ? [] : filters.conditions)
+  }
+
+  /** @throws UsageError */
+  static async open(call: ReadCall, mode: SelectorMode): Promise<RecordSelector> {
+    const filters = commandFilters(call)
+    return new RecordSelector(call, mode, await SchemaSources.open(call), filters)
+  }
+
+  of(topic: string): TopicSelector {
+    const selector = this.#topics.get(topic) ?? this.#selectorOf(topic)
+    this.#topics.set(topic, selector)
+    return selector
+  }
+
+  findMatches({ data, decoded }: DecodedRecord): RecordMatch[] {
+    this.#findMatches ??= matchFinder(this.filters.conditions)
+    return this.#findMatches(data, decoded)
+  }
+
+  /** Reports the problems of the filters. @throws UsageError */
+  finish(): void {
+    withUsageErrors('invalid filter', () => this.filters.mismatches.check())
+    this.#reportProblems()
+  }
+
+  close(): Promise<void> {
+    return this.sources.close()
+  }
+
+  #selectorOf(topic: string): TopicSelector {
+    const { call, mode } = this
+    const notify = (message: string): void => call.notify(this.#aboutTopic(topic, message))
+    const { filter, byteConditions, rejection } = this.filters
+    const selectsAll = this.filters.conditions.length === 0
+    const usesSpans = (selectsAll || rejection) && this.sources.local.key === undefined
+    const spans = usesSpans ? new SpanDecoder(rejection?.field) : undefined
+    const options = { topic, isRaw: mode.isRaw, notify, spans }
+    const decoder = new RecordDecoder(call, this.sources, options)
+    const isRejected = (span: RecordSpan): boolean => {
+      const field = rejection?.isSettled() ? spans?.decode(span) : undefined
+      return field !== undefined && rejection!.rejects(field)
+    }
+    const isPlain = plainSpanTest()
+    return {
+      select: (models) => this.#select(decoder, models),
+      selectsAll,
+      passesAsStored: (span) =>
+        selectsAll && (mode.isRaw || (decoder.ignoresPlain && isPlain(span))),
+      decodedValue: (span) => {
+        if (!selectsAll || mayStartWithSchemaId(span.bytes, span.keyStart)) return undefined
+        const value = spans?.decode(span)
+        return value === undefined ? undefined : printJson(value)
+      },
+      decode: (models) => decoder.decode(models),
+      mayMatch: (record) => !decoder.ignores(record) || filter(record),
+      createSkipper: () => {
+        if (byteConditions.length === 0) return rejection && isRejected
+        const skips = byteFilter(byteConditions)
+        return (span) => (decoder.ignoresPlain && skips(span)) || isRejected(span)
+      },
+    }
+  }
+
+  async *#select(
+    decoder: RecordDecoder,
+    models: readonly RecordModel[],
+  ): AsyncGenerator<readonly DecodedRecord[]> {
+    for (let start = 0; start < models.length; start += CHUNK_RECORDS) {
+      const records = await decoder.decode(models.slice(start, start + CHUNK_RECORDS))
+      yield records.filter((record) => this.#matches(record))
+    }
+    if (this.mode.follows) this.#reportProblems()
+  }
+
+  #matches({ model: { topic, partition, offset }, data, decoded }: DecodedRecord): boolean {
+    const isMatch = this.filters.filter(data, decoded)
+    const problem = this.#findObstacle(data, decoded, isMatch)
+    if (problem === undefined) return isMatch
+    const untested = summarizeUntested([{ partition, offset, problem, isMatch }])
+    this.#untested.set(topic, mergeUntested(this.#untested.get(topic) ?? NO_UNTESTED, untested))
+    return isMatch
+  }
+
+  #reportProblems(): void {
+    const { mismatches } = this.filters
+    const notices = [
+      ...mismatches.notices,
+      ...mismatches.absentFields.map((path) => `no record tested has the field ${path}`),
+    ]
+    for (const notice of notices) {
+      if (!this.#reported.has(notice)) this.call.notify(notice)
+      this.#reported.add(notice)
+    }
+    for (const [topic, untested] of this.#untested) {
+      const { warn, onLoss = warn } = this.mode
+      const report = untested.skipped > 0 ? onLoss : warn
+      for (const warning of untestedWarnings(untested, 'command')) {
+        report(this.#aboutTopic(topic, warning))
+      }
+    }
+    this.#untested.clear()
+  }
+
+  #aboutTopic(topic: string, message: string): string {
+    return this.mode.isSeveral ? `topic ${topic}: ${message}` : message
+  }
+}

@@ -1,0 +1,78 @@
+// Writes the JSON of a record in its batch. The result is that of its `RecordModel`.
+
+import { isUtf8 } from '../../../../env/values.js'
+import { type RecordSpan, spanRecord } from '../../../../protocol/records/record.js'
+import type { TopicPartition } from '../../../../protocol/topic-partition.js'
+import type { GrowingBuffer } from '../../../../util/growing-buffer.js'
+import { storedModel } from '../../../admin/models.js'
+import { appendAsciiString } from '../../../record-io/json/json-string.js'
+import { escapeJson } from '../../terminal/terminal.js'
+
+const TIMESTAMP = Buffer.from(',"timestampMs":')
+const VALUE = Buffer.from(',"value":')
+const HEADERS = Buffer.from(',"headers":[')
+const OBJECT_END = Buffer.from('}')
+const NULL = Buffer.from('null')
+const NO_CONTENT = { offset: 0, timestamp: 0, key: null, value: null, headers: [] }
+/** Separates the fields that all records of a batch share from the others. */
+const OWN_FIELDS = /0,"timestampMs":0|null,"value":null,"headers":\[/
+
+export class SpanJson {
+  /** The span of the current batch, and the JSON before the offset, before the key and after the headers. */
+  #span: RecordSpan | undefined
+  #shared: Buffer[] = []
+
+  constructor(private readonly output: GrowingBuffer) {}
+
+  append(source: TopicPartition, span: RecordSpan, decodedValue?: string): void {
+    const { output } = this
+    const { bytes, batch, at } = span
+    if (span !== this.#span) {
+      const empty = JSON.stringify(storedModel(source, batch, at, NO_CONTENT))
+      this.#shared = empty.split(OWN_FIELDS).map((text) => Buffer.from(text))
+      this.#span = span
+    }
+    output.append(this.#shared[0]!)
+    output.appendInteger(span.offset)
+    output.append(TIMESTAMP)
+    output.appendInteger(span.timestamp)
+    output.append(this.#shared[1]!)
+    const isTextKey = this.#appendString(bytes, span.keyStart, span.keyLength)
+    output.append(VALUE)
+    const isTextValue = this.#appendString(bytes, span.valueStart, span.valueLength)
+    output.append(HEADERS)
+    if (span.hasHeaders) this.#appendHeaders(span)
+    output.append(this.#shared[2]!)
+    if (!isTextKey) this.#addBase64('key', bytes, span.keyStart, span.keyLength)
+    if (!isTextValue) this.#addBase64('value', bytes, span.valueStart, span.valueLength)
+    if (decodedValue === undefined) return
+    output.length -= OBJECT_END.length
+    output.appendText(`,"decodedValue":${escapeJson(decodedValue)}}`)
+  }
+
+  #appendHeaders(span: RecordSpan): void {
+    const { output } = this
+    for (const [i, { key, value }] of spanRecord(span).headers.entries()) {
+      output.appendText(`${i === 0 ? '' : ','}{"name":${escapeJson(JSON.stringify(key))},"value":`)
+      const isText = this.#appendString(value ?? NULL, 0, value?.length ?? -1)
+      output.append(OBJECT_END)
+      if (!isText) this.#addBase64('value', value!, 0, value!.length)
+    }
+  }
+
+  /** @param length -1 for null @returns whether the string has the exact bytes */
+  #appendString(bytes: Buffer, start: number, length: number): boolean {
+    const { output } = this
+    if (length < 0) output.append(NULL)
+    if (length < 0 || appendAsciiString(output, bytes, start, start + length)) return true
+    const own = bytes.subarray(start, start + length)
+    output.appendText(escapeJson(JSON.stringify(own.toString())))
+    return isUtf8(own)
+  }
+
+  /** Adds a field to the object that the output ends with. */
+  #addBase64(name: string, bytes: Buffer, start: number, length: number): void {
+    this.output.length -= OBJECT_END.length
+    this.output.appendText(`,"${name}Base64":"${bytes.toString('base64', start, start + length)}"}`)
+  }
+}

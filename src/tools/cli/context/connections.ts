@@ -1,0 +1,208 @@
+import { isRetriablePartitionError } from '../../../client/retry.js'
+import type { SocketTransportOptions } from '../../../client/socket-transport.js'
+import { systemNetwork } from '../../../env/net/node-network.js'
+import { systemRandom } from '../../../env/random.js'
+import { systemClock } from '../../../env/time/clock.js'
+import { once } from '../../../protocol/once.js'
+import { isQuorumLost, LOST_QUORUM_TEXT } from '../../admin/quorum.js'
+import { ActiveController } from '../../cluster-client/active-controller.js'
+import { ClusterClient, UnreachableError } from '../../cluster-client/cluster-client.js'
+import { clientSecurity } from '../../cluster-client/login/client-config.js'
+import { ALIAS_FILE, bootstrapAddresses } from '../discovery/bootstrap.js'
+import { resolveControlToken } from '../discovery/control-token.js'
+import { DEFAULT_ADDRESS } from '../discovery/default-address.js'
+import { findControlToken } from '../discovery/local-brokers.js'
+import { findProject } from '../discovery/project-discovery.js'
+import { chooseTarget, type Target } from '../discovery/target.js'
+import type { Environment } from '../parsing/environment.js'
+import { UsageError } from '../parsing/usage.js'
+import type { ConnectionOption, Connections } from './command.js'
+import { type ClientProperties, readClientConfig } from './command-config.js'
+import { ControlClient, controlUrl, hasControlUrl } from './control-client.js'
+import { ControlRoute } from './control-route.js'
+import { KafkaOperations } from './kafka-operations.js'
+import type { TargetGuard } from './target-guard.js'
+
+interface ClientOverrides extends Partial<Omit<SocketTransportOptions, 'security'>> {
+  /** The security settings to use without `--command-config`. */
+  readonly properties?: ClientProperties
+  /** Whether the command joins a group. It then connects as an application does, so that a test's waits see it. */
+  readonly isGroupMember?: boolean
+}
+
+/** Connects on demand to the cluster that the options and the environment specify. */
+export class LazyConnections implements Connections {
+  #token: string | undefined
+  #route: Promise<ControlRoute> | undefined
+  #timedRoute: ControlRoute | undefined
+  #kafka: Promise<KafkaOperations> | undefined
+  #controller: Promise<ActiveController> | undefined
+
+  constructor(
+    private readonly option: (name: ConnectionOption) => string | undefined,
+    readonly environment: Environment,
+    private readonly client: ClientOverrides = {},
+    private readonly guard?: TargetGuard,
+    private readonly onCommandConfig?: (properties: ClientProperties) => void,
+  ) {}
+
+  get api(): ControlClient {
+    const url = controlUrl(this.option('control'), this.environment)
+    this.#token ??= resolveControlToken(this.option('control-token'), this.environment)
+    return new ControlClient(url, async () => {
+      this.#token ??= await findControlToken(url, this.environment)
+      return this.#token
+    })
+  }
+
+  async target(given: string | undefined): Promise<Target> {
+    const target = await chooseTarget(given, this.environment)
+    await this.guard?.checkProject(target)
+    return target
+  }
+
+  async findControlApi(): Promise<ControlClient | undefined> {
+    if (this.#usesControlApi) return this.api
+    const { controlUrl, controlToken } = (await this.#target()).broker?.state ?? {}
+    return controlUrl ? new ControlClient(controlUrl, async () => controlToken) : undefined
+  }
+
+  /** Call this before {@link virtualMs}. */
+  async findVirtualTime(): Promise<void> {
+    // A command that needs the route reports its failure.
+    if (this.#usesControlApi) this.#timedRoute = await this.#openRoute().catch(() => undefined)
+  }
+
+  /** The time of a test's virtual clock, if it has one. */
+  get virtualMs(): number | undefined {
+    return this.#timedRoute?.virtualMs
+  }
+
+  #openRoute(): Promise<ControlRoute> {
+    this.#route ??= ControlRoute.open(this.api)
+    return this.#route
+  }
+
+  kafka(): Promise<KafkaOperations> {
+    this.#kafka ??= this.#connect()
+    return this.#kafka
+  }
+
+  /** Connects to the active controller, for addresses that refer to controllers. */
+  controller(): Promise<ActiveController> {
+    this.#controller ??= this.#target().then(({ addresses, options }) =>
+      ActiveController.connect(addresses, options),
+    )
+    return this.#controller
+  }
+
+  async describeLostQuorum(): Promise<string | undefined> {
+    const brokers = (await this.#kafka?.catch(() => undefined))?.brokers
+    if (brokers === undefined) return undefined
+    const clients = brokers.nodeIds.map((id) => brokers.broker(id, { channel: 'quorum' }))
+    if (!(await isQuorumLost(clients, brokers.clock))) return undefined
+    return `the controller quorum is unavailable: ${LOST_QUORUM_TEXT}; start or reconnect a majority of the controllers`
+  }
+
+  /** Returns {@link describeLostQuorum} if an error, or one of its causes, can result from an outage. */
+  async explain(error: unknown): Promise<string | undefined> {
+    for (let each = error; each instanceof Error; each = each.cause) {
+      if (isRetriablePartitionError(each)) return this.describeLostQuorum()
+    }
+    return undefined
+  }
+
+  async close(): Promise<void> {
+    const kafka = await this.#kafka?.catch(() => undefined)
+    kafka?.brokers.close()
+    const controller = await this.#controller?.catch(() => undefined)
+    controller?.close()
+  }
+
+  get #usesControlApi(): boolean {
+    const hasBootstrap = this.option('bootstrap') !== undefined
+    const usesControlApi = !hasBootstrap && hasControlUrl(this.option('control'), this.environment)
+    if (!usesControlApi && this.option('control-token') !== undefined) {
+      throw new UsageError(
+        '--control-token requires --control or SAMSA_CONTROL_URL, and cannot be used with --bootstrap',
+      )
+    }
+    return usesControlApi
+  }
+
+  async #connect(): Promise<KafkaOperations> {
+    const { text, addresses, options } = await this.#target()
+    try {
+      const brokers = await ClusterClient.connect(addresses, options)
+      return new KafkaOperations(
+        brokers,
+        options.clock,
+        () => this.virtualMs ?? options.clock.now(),
+      )
+    } catch (error) {
+      const hint = unreachableHint(text, this.option('bootstrap') !== undefined)
+      if (!(error instanceof UnreachableError) || hint === undefined) throw error
+      throw new UnreachableError(`${error.message}; ${hint}`, { cause: error })
+    }
+  }
+
+  /** Reads `--command-config` once, because it can be a pipe. */
+  readonly commandConfig = once((): ClientProperties | undefined => {
+    const file = this.option('command-config')
+    return file === undefined ? undefined : readClientConfig(file)
+  })
+
+  readonly #target = once(() => this.#resolveTarget())
+
+  /** Resolves the bootstrap addresses and security settings. */
+  async #resolveTarget() {
+    const config = this.commandConfig()
+    const { properties: given, isGroupMember, ...overrides } = this.client
+    const properties = config ?? given
+    if (config !== undefined) this.onCommandConfig?.(config)
+    const route = this.#usesControlApi ? await this.#openRoute() : undefined
+    // The route has no login, so it would bypass the ACLs of a specified user.
+    const usesRoute = route?.entry.hasAllBrokers && !isGroupMember && config === undefined
+    const specified = route
+      ? route.entry[usesRoute ? 'routedServers' : 'bootstrapServers']
+      : (this.option('bootstrap') ?? properties?.get('bootstrap.servers'))
+    const { bootstrap: text, broker, isReached } = await this.target(specified)
+    const addresses = bootstrapAddresses(text)
+    const { clock = systemClock, random = systemRandom } = overrides
+    const login = usesRoute ? undefined : (properties ?? this.#localLogin(broker))
+    const security =
+      login && (await clientSecurity(login, { clock, random, variables: this.environment }))
+    const options = {
+      network: systemNetwork,
+      clock,
+      random,
+      clientId: 'samsa',
+      security,
+      ...overrides,
+      ...(usesRoute && { network: route }),
+    }
+    return { text, addresses, options, broker: isReached ? broker : undefined }
+  }
+
+  /** Reads the client settings of this user's local broker, if it runs with `--tls` or `--user`. */
+  #localLogin(broker: Target['broker']): ClientProperties | undefined {
+    if (!broker?.state.logins) return undefined
+    this.guard?.checkLogin(broker.state)
+    return readClientConfig(broker.state.logins[0]!.properties)
+  }
+}
+
+/**
+ * Suggests a fix for an unreachable bootstrap address.
+ * @param isGiven whether an option has specified it, which need not be `--bootstrap`
+ */
+export function unreachableHint(bootstrap: string, isGiven: boolean): string | undefined {
+  if (!isGiven && findProject() !== undefined) {
+    return "start this project's broker with samsa up, or specify one with --bootstrap HOST:PORT"
+  }
+  if (bootstrap === DEFAULT_ADDRESS) {
+    if (isGiven) return 'start a broker with samsa start'
+    return 'start a broker with samsa start, or specify one with --bootstrap HOST:PORT'
+  }
+  return /^[a-z][\w-]*$/i.test(bootstrap) ? `no such alias in ${ALIAS_FILE}` : undefined
+}

@@ -1,0 +1,147 @@
+import { API_HEADER, BINARY_TYPE, COMMAND_USER_AGENT } from '../../embedded/control/endpoint.js'
+import { findEnclosingProject } from '../discovery/project-discovery.js'
+import type { Environment } from '../parsing/environment.js'
+import { UsageError } from '../parsing/usage.js'
+
+const LOCALHOST = 'http://127.0.0.1'
+const CONTROL_VARIABLE = 'SAMSA_CONTROL_URL'
+const HOST_AND_PORT = /^(\[[^\]/]+\]|[^:/]+):\d{1,5}$/
+
+/** The control API is unreachable or rejected a request. */
+export class ControlApiError extends Error {
+  /** @param code the API's error code; undefined if there was no valid response */
+  constructor(
+    message: string,
+    readonly code: string | undefined,
+    options?: ErrorOptions,
+  ) {
+    super(message, options)
+    this.name = 'ControlApiError'
+  }
+}
+
+/** An HTTP client for a broker's control API. The caller names each response's model as `T`. */
+export class ControlClient {
+  constructor(
+    readonly url: string,
+    private readonly token?: () => Promise<string | undefined>,
+  ) {}
+
+  get<T>(path: string, query: Readonly<Record<string, unknown>> = {}): Promise<T> {
+    return this.#request('GET', `${path}${queryText(query)}`)
+  }
+
+  post<T>(path: string, body?: unknown): Promise<T> {
+    return this.#request('POST', path, body)
+  }
+
+  put<T>(path: string, body: unknown): Promise<T> {
+    return this.#request('PUT', path, body)
+  }
+
+  delete<T>(path: string): Promise<T> {
+    return this.#request('DELETE', path)
+  }
+
+  /** Posts a raw body. */
+  send<T>(
+    path: string,
+    content: Buffer,
+    mediaType: string,
+    query: Readonly<Record<string, unknown>> = {},
+  ): Promise<T> {
+    return this.#request('POST', `${path}${queryText(query)}`, content, mediaType)
+  }
+
+  /** @throws ControlApiError */
+  async #request(method: string, path: string, body?: unknown, mediaType = 'application/json') {
+    const response = await this.#fetch(path, {
+      method,
+      headers: {
+        'content-type': mediaType,
+        'user-agent': COMMAND_USER_AGENT,
+      },
+      ...(body === undefined ? {} : { body: body instanceof Buffer ? body : JSON.stringify(body) }),
+    })
+    const type = response.headers.get('content-type') ?? ''
+    if (response.ok && type === BINARY_TYPE) return Buffer.from(await response.arrayBuffer())
+    const text = await response.text()
+    if (response.status === 401 && !response.headers.has(API_HEADER)) {
+      const advice = "pass the one from its console's URL with --control-token"
+      throw new ControlApiError(`the server at ${this.url} requires a token: ${advice}`, undefined)
+    }
+    if (!response.headers.has(API_HEADER)) {
+      const problem = `the server at ${this.url} is not a samsa control API`
+      throw new ControlApiError(`${problem} (status ${response.status})`, undefined)
+    }
+    if (!type.startsWith('application/json')) {
+      if (response.ok) return text
+      throw new ControlApiError(`${this.url} returned status ${response.status}`, undefined)
+    }
+    const json = JSON.parse(text)
+    if (response.ok) return json
+    const { message, code, advice } = json.error
+    throw Object.assign(new ControlApiError(message, code), { advice })
+  }
+
+  async #fetch(path: string, init: RequestInit = {}): Promise<Response> {
+    const token = await this.token?.()
+    const headers = new Headers(init.headers)
+    if (token !== undefined) headers.set('authorization', `Bearer ${token}`)
+    try {
+      return await fetch(`${this.url}${path}`, { ...init, headers })
+    } catch (error) {
+      const { cause } = error as { readonly cause?: NodeJS.ErrnoException }
+      // System errors are best described by their code, and fetch errors by their message.
+      const systemCode = cause?.code?.startsWith('E') === true ? cause.code : undefined
+      const reason = systemCode ?? cause?.message ?? (error as Error).message
+      throw new ControlApiError(`no control API at ${this.url}: ${reason}`, undefined, {
+        cause: error,
+      })
+    }
+  }
+}
+
+/** Tests whether the command line or the environment specifies a control API. */
+export const hasControlUrl = (text: string | undefined, environment: Environment): boolean =>
+  (text ?? environment[CONTROL_VARIABLE] ?? '') !== ''
+
+/**
+ * Resolves the control API's URL from the command line or the environment.
+ *
+ * @param text a URL, `host:port` or a local port
+ * @throws UsageError
+ */
+export function controlUrl(text: string | undefined, environment: Environment): string {
+  const given = text ?? environment[CONTROL_VARIABLE] ?? ''
+  if (given === '') {
+    const advice = findEnclosingProject()
+      ? 'run samsa up with "controlPort: 0" in the project file, or'
+      : 'start the broker with --control-port, then'
+    throw new UsageError(
+      `no control API specified: ${advice} pass --control URL|PORT or set ${CONTROL_VARIABLE}`,
+    )
+  }
+  const full = fullUrl(given)
+  const url = URL.canParse(full) ? new URL(full) : undefined
+  if (url?.protocol !== 'http:') {
+    throw new UsageError(`${given} is neither a port nor a URL starting with http://`)
+  }
+  return url.origin
+}
+
+function fullUrl(given: string): string {
+  if (/^\d{1,5}$/.test(given)) return `${LOCALHOST}:${given}`
+  return HOST_AND_PORT.test(given) ? `http://${given}` : given
+}
+
+/** Template tag that URL-encodes the interpolated path segments. */
+export function path(strings: TemplateStringsArray, ...parts: readonly string[]): string {
+  return strings.map((text, i) => text + encodeURIComponent(parts[i] ?? '')).join('')
+}
+
+function queryText(query: Readonly<Record<string, unknown>>): string {
+  const given = Object.entries(query).filter(([, value]) => value !== undefined)
+  if (given.length === 0) return ''
+  return `?${new URLSearchParams(given.map(([name, value]): [string, string] => [name, String(value)]))}`
+}

@@ -1,0 +1,51 @@
+import type { NetworkAddress } from '../../../env/net/network.js'
+import type { LocalBrokers } from '../../diagnostics/local-broker.js'
+import type { TestBroker } from '../../embedded/embedded-broker.js'
+import type { TestCluster } from '../../embedded/embedded-cluster.js'
+
+/** Absolute paths of one user's client configuration files. */
+export interface LoginFiles {
+  /** Null for a broker without users. */
+  readonly user: string | null
+  /** For Apache Kafka tools and clients, and for samsa commands. */
+  readonly properties: string
+  readonly kcat: string
+  /** Settings that kcat's file format cannot express, such as a password with a trailing space. */
+  readonly notForKcat: readonly string[]
+}
+
+/** The details that are printed when a node has started. */
+export interface Started {
+  /** Comma-separated `host:port` addresses. */
+  readonly addresses: string
+  /** The addresses for other machines, if the broker listens on all interfaces. */
+  readonly otherAddresses?: readonly string[]
+  /** Data directories; undefined for an in-memory broker. */
+  readonly directories: readonly string[] | undefined
+  readonly servesClients: boolean
+  readonly controlUrl?: string | undefined
+  readonly controlToken?: string | undefined
+  readonly consoleUrl?: string | undefined
+  readonly schemaRegistryUrl?: string | undefined
+  /** Client configuration files. samsa commands use the first entry. */
+  readonly logins?: readonly LoginFiles[] | undefined
+  /** Path of the security settings for joining nodes. */
+  readonly joinFile?: string | undefined
+  /** States whether the project file is used. */
+  readonly projectNote?: string | undefined
+}
+
+/** A started node or cluster. */
+export interface StartResult extends Started {
+  /** Undefined for a cluster. */
+  readonly nodeId?: string | undefined
+  /** The advertised address of each listener. Undefined for a cluster. */
+  readonly listeners?: readonly NetworkAddress[]
+  /** Whether ACLs can hide resources from the first login. */
+  readonly isLoginRestricted?: boolean | undefined
+  /** Returns the brokers; undefined if this process runs none. */
+  readonly running?: (() => LocalBrokers) | undefined
+  /** Undefined if this process runs no broker. */
+  readonly testBrokers?: TestBroker | TestCluster | undefined
+  close(): Promise<void>
+}

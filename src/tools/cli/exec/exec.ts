@@ -1,0 +1,111 @@
+import { withTemporaryDirectory } from '../../../env/disk/temporary-directory.js'
+import { runInForeground, SpawnError } from '../../../env/process/foreground-command.js'
+import { parentEnded } from '../../../env/process/processes.js'
+import type { ExitStatus } from '../../../env/process/signals.js'
+import { systemClock } from '../../../env/time/clock.js'
+import { describeExposure } from '../discovery/project-changes.js'
+import type { StartResult } from '../discovery/started.js'
+import { UsageError } from '../parsing/usage.js'
+import { findExposure } from '../start/exposure.js'
+import { OwnRecord } from '../start/own-record.js'
+import { completeArguments, startAndPublish } from '../start/start.js'
+import { createLogger } from '../terminal/log.js'
+import {
+  ignoreClosedOutput,
+  isStderrTerminal,
+  printError,
+  printStderr,
+  printWarning,
+} from '../terminal/terminal.js'
+import { watchClients } from './client-watch.js'
+import { commandEnvironment } from './command-environment.js'
+import type { ExecFlags } from './exec-arguments.js'
+import { type ExecArguments, resolveExecArguments } from './exec-arguments.js'
+import { writeNeededAcls } from './needed-acls-file.js'
+import { describeOtherBroker, findOtherBrokers, fixedAddressAdvice } from './other-broker.js'
+
+/**
+ * Runs a command beside a broker, and returns its exit status. The broker is in this process, so that it
+ * cannot outlive it.
+ *
+ * @param onStarted called when the broker is ready
+ * @throws Error with a user-facing message if the broker cannot start
+ */
+export async function exec(parsed: ExecFlags, onStarted: () => void): Promise<ExitStatus> {
+  // This also opens the streams. Opening a pipe later would make it non-blocking for the command.
+  ignoreClosedOutput()
+  try {
+    const args = await resolveExecArguments(parsed, process.env)
+    return await runWithBroker(args, onStarted)
+  } catch (error) {
+    if (error instanceof UsageError) throw error.forCommand('exec')
+    if (!(error instanceof SpawnError)) throw error
+    printError(error.message)
+    return error.exitCode
+  }
+}
+
+async function runWithBroker(args: ExecArguments, onStarted: () => void): Promise<ExitStatus> {
+  const orphaned = args.broker.exitWithParent ? parentEnded(systemClock) : undefined
+  // Commands such as `samsa down` must not take this broker for the project's.
+  const broker = await completeArguments({ ...args.broker, project: undefined })
+  const logger = createLogger(broker.logLevel ?? 'warn', 'labelled')
+  const record = new OwnRecord(process.env)
+  // A broker logs its own failure, and the test can restart it.
+  const started = await startAndPublish(broker, record, logger, () => {})
+  try {
+    onStarted()
+    return await runTest(args, started, orphaned)
+  } finally {
+    await started.close()
+    record.remove()
+  }
+}
+
+/** @throws SpawnError, or TestWarningsError with `--fail-on-warnings` */
+async function runTest(
+  args: ExecArguments,
+  started: StartResult,
+  stopRequested: Promise<void> | undefined,
+): Promise<ExitStatus> {
+  const brokers = started.testBrokers!
+  const hasClients = watchClients(brokers)
+  const others = await findOtherBrokers(process.env)
+  for (const other of others) printError(describeOtherBroker(other))
+  const exposure = args.broker.container && describeExposure(findExposure(args.broker, started))
+  if (exposure) printWarning(exposure)
+  const scope = await brokers.beginTest({ reset: 'none' })
+  // The URL contains a token, which does not belong in the log of a CI job.
+  if (isStderrTerminal() && started.consoleUrl !== undefined) {
+    printStderr(
+      `samsa is ready at ${brokers.bootstrapServers}, its console at ${started.consoleUrl}`,
+    )
+  }
+  const { status, wasInterrupted } = await withTemporaryDirectory('samsa-exec-', (directory) =>
+    runInForeground(args.command, {
+      environment: commandEnvironment(args, started, directory),
+      clock: systemClock,
+      stopRequested,
+    }),
+  )
+  const wasUsed = hasClients()
+  const hasFinished = typeof status === 'number' && !wasInterrupted
+  // An interrupted command gets a report too, because it explains a test that hangs.
+  if (status !== 0 && (wasUsed || hasFinished))
+    printStderr(`samsa report\n${await brokers.report()}`)
+  if (status !== 0 && process.env.KAFKA_CREATE_TOPICS && !args.broker.container) {
+    printWarning(
+      'KAFKA_CREATE_TOPICS was ignored: pass --container, or create the topics with --seed',
+    )
+  }
+  // The commands of samsa use the control API.
+  if (!wasUsed && !brokers.hasServedCommand && hasFinished) {
+    printWarning(
+      `no Kafka client connected to ${brokers.bootstrapServers}. The command got this address in KAFKA_BOOTSTRAP_SERVERS. If it reads another variable, pass --bootstrap-env NAME; ${fixedAddressAdvice(others)}. Its results may also be cached, as those of go test are without -count=1`,
+    )
+  }
+  if (args.neededAcls)
+    await writeNeededAcls(args.neededAcls, brokers.acls.needed(), status === 0 && !wasInterrupted)
+  if (status === 0 && args.broker.failOnWarnings) await scope.end()
+  return status
+}

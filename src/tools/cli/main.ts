@@ -1,0 +1,12 @@
+// The entry point of the single executable. The npm package starts at `launcher.ts` instead.
+import { createRequire } from 'node:module'
+import { brotliDecompressSync } from 'node:zlib'
+import { mapStackTraces } from '../../env/process/stack-traces.js'
+import { runCommand } from './command.js'
+
+// `scripts/release/launcher.cjs` names the script, and `executable.mjs` embeds its source map.
+mapStackTraces('samsa.js', () => {
+  const sea = createRequire(process.execPath)('node:sea') as typeof import('node:sea')
+  return brotliDecompressSync(sea.getAsset('command.js.map.br')).toString()
+})
+runCommand(process.argv.slice(2))

@@ -1,0 +1,157 @@
+import { systemNetwork } from '../../env/net/node-network.js'
+import { onStopSignal } from '../../env/process/signals.js'
+import { systemRandom } from '../../env/random.js'
+import { systemClock } from '../../env/time/clock.js'
+import { KafkaError } from '../../protocol/errors.js'
+import { parseInteger } from '../../util/input-values.js'
+import { localControlOptions, projectControlOptions } from './commands/local/console.js'
+import type { CommandHost, Reports } from './context/command.js'
+import { type ClientProperties, isolationWarning } from './context/command-config.js'
+import { LazyConnections } from './context/connections.js'
+import { TargetGuard } from './context/target-guard.js'
+import { writeLines } from './context/write-lines.js'
+import type { Environment } from './parsing/environment.js'
+import { parseUsage, UsageError } from './parsing/usage.js'
+import { type ClientInvocation, parseCommandLine } from './program.js'
+import { reportError } from './report-error.js'
+import { isClosedPipe } from './terminal/output-error.js'
+import {
+  errorLine,
+  escapeJson,
+  inputBytes,
+  isStdoutTerminal,
+  print,
+  printStderr,
+  writeStdout,
+} from './terminal/terminal.js'
+
+export const processHost = (): CommandHost => ({
+  environment: process.env,
+  clock: systemClock,
+  network: systemNetwork,
+  random: systemRandom,
+  isTerminal: isStdoutTerminal(),
+  print,
+  write: writeStdout,
+  printStderr,
+  input: inputBytes,
+  onStopSignal,
+})
+
+/** Runs a client command, and prints its output, its notices and its error. @returns the exit code */
+export async function runToExit(invocation: ClientInvocation, host: CommandHost): Promise<number> {
+  const printNotice = (notice: string): void => host.printStderr(errorLine(notice))
+  // Notices come after the output, where the user sees them, unless the output never ends.
+  const isEndless = invocation.parsed.has('follow') || invocation.form.words === 'consume'
+  const notices: string[] = []
+  let exitCode = 0
+  const reports: Reports = {
+    notify: isEndless ? printNotice : (notice) => notices.push(notice),
+    setExitCode: (code) => {
+      exitCode = code
+    },
+  }
+  try {
+    await writeLines(host, await runClientCommand(invocation, { ...host, ...reports }))
+    notices.forEach(printNotice)
+    return exitCode
+  } catch (error) {
+    if (isClosedPipe(error)) return 0
+    notices.forEach(printNotice)
+    const failureCode = reportError(await withRemedy(error), host.printStderr)
+    return exitCode || failureCode
+  }
+}
+
+/** Explains a bare Kafka error as the console does. */
+async function withRemedy(error: unknown): Promise<unknown> {
+  if (!(error instanceof KafkaError)) return error
+  const { explainError } = await import('../protocol-reference/explain-error.js')
+  error.message = explainError(error)
+  return error
+}
+
+/**
+ * Parses and runs any command except `start`, `tool` and `completion`, without using stdout or signals.
+ *
+ * @param print receives the lines that the command prints while it runs (default: those of `write` are returned first)
+ * @see runClientCommand
+ */
+export async function runCommand(
+  name: string,
+  args: readonly string[],
+  environment: Environment,
+  print?: (line: string) => void,
+  overrides?: Partial<CommandHost & Reports>,
+): Promise<readonly string[]> {
+  const invocation = await parseCommandLine([name, ...args])
+  if (invocation.kind === 'help') return invocation.lines
+  if (invocation.kind !== 'client') throw new Error(`samsa ${name} is not a client command`)
+  const written: string[] = []
+  let unfinished = ''
+  const write: CommandHost['write'] = async (data) => {
+    const lines = (unfinished + Buffer.from(data).toString()).split('\n')
+    unfinished = lines.pop()!
+    for (const line of lines) {
+      if (print === undefined) written.push(line)
+      else print(line)
+    }
+  }
+  const ignore = (): void => {}
+  const captured = {
+    environment,
+    isTerminal: false,
+    print: print ?? ignore,
+    write,
+    notify: ignore,
+    onStopSignal: ignore,
+  }
+  const rest = await runClientCommand(invocation, { ...processHost(), ...captured, ...overrides })
+  return [...written, ...rest]
+}
+
+/**
+ * @returns the output that the command has not printed while it ran
+ * @throws UsageError, ControlApiError, UnreachableError, KafkaError, OutputError
+ */
+async function runClientCommand(
+  { form, parsed }: ClientInvocation,
+  host: CommandHost & Reports,
+): Promise<readonly string[]> {
+  const { environment, clock, network, random } = host
+  let local: Readonly<Record<string, string | undefined>> = {}
+  const option = (name: string) => local[name] ?? parsed.value(name)
+  const guard = new TargetGuard(host.notify, form.effect?.(parsed) ?? 'reads')
+  const checkConfig = (properties: ClientProperties): void => {
+    const warning = isolationWarning(properties, form, parsed)
+    if (warning !== undefined) host.notify(`warning: ${warning}`)
+  }
+  const brokers = new LazyConnections(
+    option,
+    environment,
+    { clock, network, random, isGroupMember: form.words === 'consume' && parsed.isGiven('group') },
+    guard,
+    checkConfig,
+  )
+  const integer = (option: string, max = Number.MAX_SAFE_INTEGER): number | undefined => {
+    const text = parsed.value(option)
+    return text === undefined ? text : parseUsage(() => parseInteger(`--${option}`, text, { max }))
+  }
+  try {
+    const recordTimeMs = (): number => brokers.virtualMs ?? clock.now()
+    const call = Object.assign(brokers, parsed, host, { integer, recordTimeMs })
+    if (form.findsLocalBroker) local = await localControlOptions(call)
+    if (form.findsProjectControl) local = await projectControlOptions(call)
+    if (form.sendsRequests) await brokers.findVirtualTime()
+    const { json, lines, terminalLines = lines } = await form.run(call)
+    if (!parsed.has('json')) return host.isTerminal ? terminalLines : lines
+    const text: string | undefined = JSON.stringify(json)
+    return text === undefined ? [] : [escapeJson(text)]
+  } catch (error) {
+    const cause = await brokers.explain(error)
+    if (cause !== undefined) host.notify(cause)
+    throw error instanceof UsageError ? error.forCommand(form.words) : error
+  } finally {
+    await brokers.close()
+  }
+}

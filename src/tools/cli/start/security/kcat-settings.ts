@@ -1,0 +1,10 @@
+import { readNamedFile } from '../../../../env/disk/host-files.js'
+import type { LoginFiles } from '../../discovery/started.js'
+
+/** Reads a user's librdkafka settings. An unsecured broker has none. */
+export function readKcatSettings(login: LoginFiles | undefined): Map<string, string> {
+  const text = login === undefined ? '' : readNamedFile(login.kcat).toString()
+  return new Map(
+    [...text.matchAll(/([^=\n]+)=([^\n]*)/g)].map(([, name, value]) => [name!, value!]),
+  )
+}

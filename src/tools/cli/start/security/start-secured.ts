@@ -1,0 +1,77 @@
+import { NodeDisk } from '../../../../env/disk/node-disk.js'
+import type { Logger } from '../../../../env/logger.js'
+import { systemClock } from '../../../../env/time/clock.js'
+import { META_PROPERTIES_FILE } from '../../../../storage/file-names.js'
+import type { BrokerSecurity } from '../../../embedded/nodes/security/broker-security.js'
+import type { StartResult } from '../../discovery/started.js'
+import type { StartArguments } from '../options/arguments.js'
+import { type CredentialOptions, prepareCredentials } from './credentials.js'
+import { GeneratedFiles } from './generated-files.js'
+import { type LoginDirectory, openLoginDirectory } from './login-directory.js'
+import { writeCredentials, writeLoginFiles } from './login-files.js'
+import { checkControllerListeners } from './node-settings.js'
+
+export interface SecuredStartOptions extends Omit<CredentialOptions, 'files'> {
+  readonly logger: Logger
+  /** Returns the directory for the client files of an in-memory broker, if that of its port is in use. */
+  readonly openStateDirectory: () => Promise<string>
+}
+
+/**
+ * Starts brokers that require TLS or authentication, and writes the client configuration files.
+ *
+ * @throws Error with a user-facing message
+ */
+export async function startSecured(
+  args: StartArguments,
+  { directory, configuration, logger, openStateDirectory }: SecuredStartOptions,
+  run: (security: BrokerSecurity, properties: ReadonlyMap<string, string>) => Promise<StartResult>,
+): Promise<StartResult> {
+  const files = new NodeDisk()
+  const credentials = await prepareCredentials(
+    args,
+    { files, directory, configuration },
+    systemClock.now(),
+  )
+  const properties = new Map([
+    ...(credentials.node?.own ?? []),
+    ...(configuration?.properties ?? []),
+  ])
+  if (configuration) checkControllerListeners(args, { ...configuration, properties }, logger)
+  // An existing node may need other voters to finish starting, and they need these credentials first.
+  if (
+    credentials.node?.joining &&
+    directory &&
+    files.stat(`${directory}/${META_PROPERTIES_FILE}`)
+  ) {
+    const target = new GeneratedFiles(directory, logger)
+    await writeCredentials(credentials, target)
+    target.saveDigests()
+  }
+  const running = await run(credentials.security, properties)
+  let loginDirectory: LoginDirectory | undefined
+  const close = async (): Promise<void> => {
+    try {
+      loginDirectory?.remove()
+    } finally {
+      await running.close()
+    }
+  }
+  try {
+    if (directory === undefined) {
+      loginDirectory = await openLoginDirectory(running.addresses, process.env)
+    }
+    const target = new GeneratedFiles(
+      directory ?? loginDirectory?.path ?? (await openStateDirectory()),
+      logger,
+    )
+    const joinFile = await writeCredentials(credentials, target)
+    const logins = writeLoginFiles(credentials, running.addresses, target)
+    target.saveDigests()
+    const isLoginRestricted = credentials.security.isRestricted(logins[0]!.user)
+    return { ...running, logins, joinFile, isLoginRestricted, close }
+  } catch (error) {
+    await close()
+    throw error
+  }
+}

@@ -1,0 +1,175 @@
+import { isDirectoryRemoved } from '../../../env/disk/disk.js'
+import { type Logger, withFields } from '../../../env/logger.js'
+import { openHealthSocket } from '../../../env/net/health-socket.js'
+import { parentEnded, STOP_ON_EOF_VARIABLE, stdinClosed } from '../../../env/process/processes.js'
+import { exitProcess, ServerSignals } from '../../../env/process/signals.js'
+import { systemClock } from '../../../env/time/clock.js'
+import type { BrokerState } from '../discovery/broker-record.js'
+import { describeExposure, describeHeldTopics } from '../discovery/project-changes.js'
+import { describeDifferences } from '../discovery/seed-differences.js'
+import type { StartResult } from '../discovery/started.js'
+import { createLogger, type LogFormat, NODE_VARIABLE } from '../terminal/log.js'
+import {
+  ignoreClosedOutput,
+  isStderrTerminal,
+  isStdoutTerminal,
+  print,
+} from '../terminal/terminal.js'
+import { withConflictingProject } from './conflicts.js'
+import { readyLine } from './json-result.js'
+import type { StartArguments } from './options/arguments.js'
+import { containerLogLevel, containerRegistryPort, startedLines } from './options/container.js'
+import { OwnRecord } from './own-record.js'
+import { markProjectData, prepareProjectData } from './project-data.js'
+import { Reconciliation } from './reconcile.js'
+import { startNodes } from './start-nodes.js'
+import { welcome } from './welcome.js'
+
+const FAILED = 1
+
+/**
+ * Runs a broker, controller or cluster until a signal stops it, or until it fails without a control API that
+ * could restart it.
+ *
+ * @param onStarted called when startup is complete
+ * @returns the exit code
+ * @throws Error with a user-facing message if startup fails
+ */
+export async function start(given: StartArguments, onStarted: () => void): Promise<number> {
+  ignoreClosedOutput()
+  const args = await completeArguments(given)
+  const record = new OwnRecord(process.env)
+  if (record.isBackground) await record.open()
+  const level = args.logLevel ?? (isStderrTerminal() ? 'warn' : 'info')
+  const format = record.isBackground ? 'text' : foregroundLogFormat(args)
+  const baseLogger = createLogger(level, format, undefined, (fields, message) =>
+    record.addWarning(fields, message),
+  )
+  const { [NODE_VARIABLE]: node } = process.env
+  const logger = node === undefined ? baseLogger : withFields(baseLogger, { node: Number(node) })
+  let fail: (exitCode: number) => void = () => {}
+  const failed = new Promise<number>((resolve) => {
+    fail = resolve
+  })
+  const signals = new ServerSignals(logger)
+  const orphaned = ownerEnded(args).then(() => {
+    if (!signals.isReady) exitProcess(0)
+    return 0
+  })
+  const onFailure = (error?: Error): void => {
+    // With the control API, a test can restart the broker, for example after a disk-full fault.
+    if (args.controlPort === undefined || isDirectoryRemoved(error)) fail(FAILED)
+  }
+  if (record.isBackground) {
+    // No command could find a broker whose launcher was killed while it waited.
+    void parentEnded(systemClock).then(() => {
+      if (signals.isReady) return
+      record.remove()
+      exitProcess(FAILED)
+    })
+  }
+  const started = await startAndPublish(args, record, logger, onFailure)
+  signals.isReady = true
+  onStarted()
+  for (const line of startupLines(args, started)) print(line)
+  const closeHealthSocket = await reportHealth(logger)
+  const requested = record.stopRequested().then(() => 0)
+  const exitCode = await Promise.race([signals.stopped, failed, orphaned, requested])
+  closeHealthSocket?.()
+  await started.close()
+  logger.info({}, 'stopped')
+  // After a failure, `samsa logs` must still show the cause.
+  if (exitCode !== FAILED || !record.isBackground) record.remove()
+  return exitCode
+}
+
+/** Starts one node or a cluster, and writes its record. @throws Error with a user-facing message */
+export async function startAndPublish(
+  args: StartArguments,
+  record: OwnRecord,
+  logger: Logger,
+  onFailure: (error?: Error) => void,
+): Promise<StartResult> {
+  const reconciliation = await Reconciliation.prepare(args)
+  let started: StartResult | undefined
+  try {
+    prepareProjectData(args, logger)
+    started = await startNodes(reconciliation.startArguments, record, logger, onFailure)
+    const data = started.running && (await reconciliation.apply(started.running, logger))
+    const state = { ...record.stateOf(args, started), ...data }
+    warnAbout(state, args, logger)
+    markProjectData(args, logger)
+    await record.publish(state, args)
+    reconciliation.follow(record, logger)
+    return started
+  } catch (error) {
+    await started?.close()
+    throw await withConflictingProject(error, args.project, process.env)
+  }
+}
+
+function warnAbout(state: BrokerState, { container }: StartArguments, logger: Logger): void {
+  const hold = describeHeldTopics(state)
+  if (hold !== undefined) logger.warn({ seed: true }, hold)
+  // The launcher of a background broker reports the differences itself.
+  const differences = describeDifferences(state, state.differences)
+  if (differences !== undefined) logger.warn({ seed: !state.isBackground }, differences)
+  const exposure = describeExposure(state.exposure)
+  // The user of a foreground start without a file has just asked for such a listener.
+  const isUnexpected = state.project?.file !== undefined || state.isBackground
+  if (exposure && isUnexpected && !container) logger.warn({ startup: true }, exposure)
+}
+
+/** Adds the options that a container's variables and `--as-version` imply. */
+export const completeArguments = (given: StartArguments): Promise<StartArguments> =>
+  withRelease(given.container ? withContainerOptions(given) : given)
+
+function foregroundLogFormat({ json }: StartArguments): LogFormat {
+  // The nodes of a multi-process cluster log as their parent does.
+  if (json && process.env[NODE_VARIABLE] === undefined) return 'labelled'
+  return isStderrTerminal() ? 'coloured' : 'json'
+}
+
+function startupLines(
+  { json, container, projectNote }: StartArguments,
+  started: StartResult,
+): readonly string[] {
+  if (json) return [readyLine(started, process.pid)]
+  const place = isStdoutTerminal() ? 'foreground' : undefined
+  const lines = welcome({ ...started, projectNote }, process.env, place)
+  return container ? [...lines, ...startedLines(started.nodeId)] : lines
+}
+
+/** Opens the socket that the image's health check reads. Returns a function that closes it. */
+async function reportHealth(logger: Logger): Promise<(() => void) | undefined> {
+  const { SAMSA_HEALTH_SOCKET: name, [NODE_VARIABLE]: node } = process.env
+  // The nodes of a multi-process cluster inherit the variable, but their parent responds.
+  if (!name || node !== undefined) return undefined
+  return openHealthSocket(name).catch((error: Error) => {
+    logger.warn({ err: error }, 'Failed to open the socket for the health check')
+    return undefined
+  })
+}
+
+/** Resolves when the parent process exits or closes stdin, if the broker is configured to stop then. */
+function ownerEnded({ exitWithParent }: StartArguments): Promise<void> {
+  return Promise.race([
+    ...(exitWithParent ? [parentEnded(systemClock)] : []),
+    ...(process.env[STOP_ON_EOF_VARIABLE] === '1' ? [stdinClosed()] : []),
+  ])
+}
+
+/** Takes options from the container environment unless the command line sets them. */
+function withContainerOptions(args: StartArguments): StartArguments {
+  const { schemaRegistryPort = containerRegistryPort(process.env) } = args
+  const { asVersion = process.env.SAMSA_AS_VERSION || undefined } = args
+  const logLevel = args.logLevel ?? containerLogLevel(process.env)
+  return { ...args, schemaRegistryPort, asVersion, logLevel }
+}
+
+/** Adds the settings for `--as-version`, which controllers need too. */
+async function withRelease(args: StartArguments): Promise<StartArguments> {
+  if (args.asVersion === undefined) return args
+  const { releaseSettings } = await import('../../embedded/faults/release-versions.js')
+  return { ...args, settings: [...releaseSettings(args.asVersion), ...args.settings] }
+}

@@ -1,0 +1,203 @@
+// The bounded reader of one partition.
+
+import { isRetriablePartitionError } from '../../../client/retry.js'
+import { WorkBudget } from '../../../env/time/scheduler.js'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
+import type { LogRecord, SkipRecord } from '../../../protocol/records/index.js'
+import { contentBytes } from '../../../protocol/records/record.js'
+import { partitionName } from '../../../protocol/topic-partition.js'
+import type { RouteOptions } from '../brokers.js'
+import { EARLIEST, listOffset } from '../list-offsets.js'
+import { namedError } from '../response-errors.js'
+import {
+  type FetchedPartition,
+  type FetchPosition,
+  fetchPartitions,
+  type Isolation,
+  truncationOffset,
+} from './fetch.js'
+import {
+  FetchedRecords,
+  type OffsetRange,
+  type OnDamage,
+  type OnOmitted,
+} from './fetched-records.js'
+import { fetchShared, type Leaders } from './shared-fetch.js'
+import type { TimeRange } from './time-range.js'
+
+/** The fetch size starts small, because the caller may need only a few records, and then grows. */
+const FIRST_FETCH_BYTES = 64 * 1024
+const MAX_FETCH_BYTES = 8 * 1024 * 1024
+const FETCH_GROWTH = 8
+/** One response can hold a million small records, which the caller should not have to buffer. */
+const RECORDS_PER_PAUSE = 2000
+/** The decompressed bytes after which reading pauses, and yields to the event loop. */
+const BYTES_PER_SLICE = 4 * 1024 * 1024
+/** The limit on consecutive empty responses for offsets that the leader has, and the pause after each. */
+export const MAX_EMPTY_RESPONSES = 20
+export const EMPTY_BACKOFF_MS = 250
+/** The approximate size of a record's objects, in addition to its content. */
+export const RECORD_OVERHEAD_BYTES = 400
+
+/** Called for each record and its batch, in offset order. Return false to stop, or `pause` to pause now. */
+export type Visit = (batch: Buffer, at: number, record: LogRecord) => boolean | 'pause'
+/** Awaited between fetches and within large responses, for back-pressure. */
+export type Pause = () => Promise<void>
+
+export interface ScanOptions {
+  /** Defaults to `read_committed`. */
+  readonly isolation?: Isolation | undefined
+  /** Makes the scan fail if the topic is recreated or its log is truncated. */
+  readonly topicId?: string | undefined
+  /** Selects the visited records by their timestamps. */
+  readonly times?: TimeRange | undefined
+  readonly onOmitted?: OnOmitted | undefined
+  /** Continues with `read_uncommitted` at the last stable offset. */
+  readonly passesOpenTransactions?: boolean
+  readonly maxFetchBytes?: number | undefined
+  /** Shares requests with the concurrent scans that have this option. */
+  readonly sharesRequests?: boolean
+  /** The responses to the first fetches, from a `ReadAhead`. The scan removes them. */
+  readonly prefetched?: FetchedPartition[]
+  /** Omits records from `read` before they are decoded. The visitor must still reject those that it receives. */
+  readonly skips?: SkipRecord | undefined
+  /** Receives the offsets that were deleted before the scan reached them. */
+  readonly onDeleted?: (range: OffsetRange) => void
+  /** By default, a damaged batch is an error. */
+  readonly onDamage?: OnDamage
+}
+
+/**
+ * Reads a range of offsets, until its end or an empty response. If records are deleted meanwhile, it
+ * continues at the new log start offset. Its methods throw KafkaError.
+ */
+export class PartitionScan {
+  /** The next offset to read. */
+  offset: number
+  /** The leader epoch of the last batch read, or -1. */
+  lastEpoch = -1
+  #fetchBytes = FIRST_FETCH_BYTES
+  #isolation: Isolation
+
+  constructor(
+    private readonly brokers: Leaders,
+    readonly range: OffsetRange,
+    private readonly options: ScanOptions = {},
+  ) {
+    this.offset = range.from
+    this.#isolation = options.isolation ?? 'read_committed'
+  }
+
+  /** Visits the records that a consumer receives. @returns false if the visitor has stopped the scan */
+  async read(visit: Visit, pause?: Pause): Promise<boolean> {
+    const budget = new WorkBudget(BYTES_PER_SLICE)
+    let visited = 0
+    const { skips } = this.options
+    // A skipped record counts as work, and one after which a pause is due is visited.
+    const skipsUntilPause: SkipRecord = (span) => {
+      const cost = span.contentBytes + RECORD_OVERHEAD_BYTES
+      const isPauseDue = (visited + 1) % RECORDS_PER_PAUSE === 0 || cost >= budget.remaining
+      if (isPauseDue || !skips!(span)) return false
+      visited++
+      void budget.spend(cost)
+      return true
+    }
+    for await (const fetched of this.responses()) {
+      for (const [batch, at, record] of fetched.records(skips && skipsUntilPause)) {
+        const next = visit(batch, at, record)
+        if (!next) {
+          this.lastEpoch = fetched.leaderEpoch
+          return false
+        }
+        const yielded = budget.spend(contentBytes(record) + RECORD_OVERHEAD_BYTES)
+        if (next === true && yielded === undefined && ++visited % RECORDS_PER_PAUSE !== 0) continue
+        await yielded
+        await pause?.()
+      }
+      // A time range can skip whole responses.
+      if (this.options.times) await budget.spend(fetched.bytes)
+      await pause?.()
+    }
+    return true
+  }
+
+  /** Whether the rest of the range has a record that a consumer receives. */
+  async hasRecord(): Promise<boolean> {
+    return !(await this.read(() => false))
+  }
+
+  /** Yields each response, which the caller must iterate to its end before the next one. */
+  async *responses(): AsyncGenerator<FetchedRecords> {
+    while (this.offset < this.range.to) {
+      const fetched = await this.#fetch()
+      if (fetched === undefined) continue
+      yield fetched
+      if (fetched.nextOffset <= this.offset) return
+      this.offset = fetched.nextOffset
+      this.lastEpoch = fetched.leaderEpoch
+    }
+  }
+
+  get #route(): RouteOptions {
+    return { topicId: this.options.topicId, isRetriable: isRetriablePartitionError }
+  }
+
+  async #request(position: FetchPosition): Promise<FetchedPartition> {
+    const limits = { isolation: this.#isolation, maxBytes: this.#fetchBytes }
+    if (this.options.sharesRequests) return fetchShared(this.brokers, position, limits)
+    const leader = this.brokers.leader(position.topic, position.partition, this.#route)
+    return (await fetchPartitions(leader, [position], limits))[0]!
+  }
+
+  /** @returns undefined if the fetch must be repeated, as after deleted records */
+  async #fetch(): Promise<FetchedRecords | undefined> {
+    const { topic, partition, to } = this.range
+    const { maxFetchBytes = MAX_FETCH_BYTES, topicId, onDamage, times, onOmitted } = this.options
+    const position = { topic, topicId, partition, offset: this.offset, lastEpoch: this.lastEpoch }
+    const fetched = this.options.prefetched?.shift() ?? (await this.#request(position))
+    this.#fetchBytes = Math.min(this.#fetchBytes * FETCH_GROWTH, maxFetchBytes)
+    if (fetched.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
+      await this.#skipDeleted()
+      return undefined
+    }
+    if (fetched.errorCode !== ErrorCode.NONE) throw this.#error(fetched.errorCode)
+    const truncatedTo = truncationOffset(fetched, this.offset)
+    if (truncatedTo !== undefined) throw new TruncationError(this.range, truncatedTo)
+    const isBlocked =
+      this.#isolation === 'read_committed' && fetched.lastStableOffset <= this.offset
+    if (isBlocked && this.options.passesOpenTransactions && this.offset < fetched.highWatermark) {
+      this.#isolation = 'read_uncommitted'
+      return undefined
+    }
+    return new FetchedRecords(position, fetched, onDamage, to, times, onOmitted)
+  }
+
+  async #skipDeleted(): Promise<void> {
+    const start = await listOffset(this.brokers, this.range, EARLIEST, this.#route)
+    if (start.errorCode !== ErrorCode.NONE) throw this.#error(start.errorCode)
+    if (start.offset <= this.offset) throw this.#error(ErrorCode.OFFSET_OUT_OF_RANGE)
+    const to = Math.min(start.offset, this.range.to)
+    this.options.onDeleted?.({ ...this.range, from: this.offset, to })
+    this.offset = to
+    this.lastEpoch = -1
+  }
+
+  #error(errorCode: number): KafkaError {
+    return namedError(`${partitionName(this.range)} at offset ${this.offset}`, errorCode)
+  }
+}
+
+/** A log has lost records of the range that is being read. */
+export class TruncationError extends KafkaError {
+  /** @param resumeOffset the first offset whose current record has not been read */
+  constructor(
+    range: OffsetRange,
+    truncatedTo: number,
+    readonly resumeOffset = truncatedTo,
+  ) {
+    super(
+      ErrorCode.OFFSET_OUT_OF_RANGE,
+      `${partitionName(range)} was truncated to offset ${truncatedTo} during the read, as after an unclean leader election`,
+    )
+  }
+}

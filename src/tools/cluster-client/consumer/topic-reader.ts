@@ -1,0 +1,266 @@
+import { isRetriablePartitionError } from '../../../client/retry.js'
+import { pause as sleep } from '../../../env/time/clock.js'
+import { baseOffset, HEADER_SIZE } from '../../../protocol/records/index.js'
+import { partitionName } from '../../../protocol/topic-partition.js'
+import { counted } from '../../../util/format.js'
+import type { ClusterClient } from '../cluster-client.js'
+import {
+  LATEST,
+  type OffsetQuery,
+  type Offsets,
+  offsetIn,
+  queryLeaders,
+  timestampQuery,
+} from '../list-offsets.js'
+import { type LedPartition, noLeaderError, partitionsIn, type TopicMetadata } from '../metadata.js'
+import { fetchPartition, type Isolation, isolationLevelOf } from './fetch.js'
+import { type OffsetRange, type OnDamage, offsetsText } from './fetched-records.js'
+import type { OffsetLists } from './latest-records.js'
+import { OmittedRecords } from './omitted-records.js'
+import {
+  EMPTY_BACKOFF_MS,
+  MAX_EMPTY_RESPONSES,
+  PartitionScan,
+  type Pause,
+  type ScanOptions,
+  TruncationError,
+  type Visit,
+} from './partition-scan.js'
+import { ReadAhead } from './read-ahead.js'
+import { type TimeRange, testedRange } from './time-range.js'
+
+export const deletionWarning = (range: OffsetRange): string =>
+  `skipped ${offsetsText(range)}, which have been deleted`
+
+export interface TopicReaderOptions {
+  readonly topic: string
+  /** Undefined selects every partition. */
+  readonly partition: number | undefined
+  /** Whether to select only the partitions that have a leader, instead of waiting for the others. */
+  readonly omitsLeaderless?: boolean | undefined
+  readonly isolation: Isolation
+  /** The caller resolves the start of this range to offsets. */
+  readonly times?: TimeRange
+  readonly onDamage: OnDamage
+  readonly warn: (message: string) => void
+  /** Receives a message for each range of offsets that a read omits. It can throw (default: `warn`). */
+  readonly onLoss?: ((message: string) => void) | undefined
+}
+
+/**
+ * Reads ranges of a topic on any cluster. A read reaches the end of its range, reports the offsets that it
+ * omits, or throws KafkaError.
+ */
+export class TopicReader {
+  readonly topicId: string
+  readonly partitionCount: number
+  /** The selected partitions, in order. */
+  readonly partitions: readonly number[]
+  /** By partition, the leader epoch at the end of the read. No record before that end has a later one. */
+  readonly endEpochs = new Map<number, number>()
+  /** By partition. It is empty unless the reads test a range with a start time and an end time. */
+  readonly omitted = new Map<number, OmittedRecords>()
+  /** By partition, the leader epoch at the latest lookup of its end. */
+  readonly #leaderEpochs = new Map<number, number>()
+  #leaders: readonly LedPartition[] | undefined
+  #readAhead: ReadAhead | undefined
+  #selected: OffsetLists | undefined
+
+  private constructor(
+    readonly brokers: ClusterClient,
+    readonly options: TopicReaderOptions,
+    metadata: TopicMetadata,
+  ) {
+    this.topicId = metadata.topicId
+    this.partitionCount = metadata.partitions.length
+    this.#leaders = partitionsIn([metadata]).filter(
+      ({ partition, leader }) => leader >= 0 && partition === (options.partition ?? partition),
+    )
+    this.partitions = this.#leaders.map(({ partition }) => partition)
+    const { fromMs, untilMs } = options.times ?? {}
+    if (fromMs === undefined || untilMs === undefined) return
+    for (const partition of this.partitions)
+      this.omitted.set(partition, new OmittedRecords(untilMs))
+  }
+
+  static async open(brokers: ClusterClient, options: TopicReaderOptions): Promise<TopicReader> {
+    const { topic, partition, omitsLeaderless } = options
+    const metadata = await (omitsLeaderless
+      ? brokers.withFailover(() => brokers.requireTopic(topic))
+      : brokers.topicWithLeaders(topic, partition))
+    return new TopicReader(brokers, options, metadata)
+  }
+
+  /** Runs a {@link timestampQuery} on every selected partition. */
+  offsetsAt(timestamp: bigint, isolation: Isolation = 'read_uncommitted'): Promise<Offsets> {
+    const isFirstEnd = timestamp === LATEST && this.endEpochs.size === 0
+    const query: OffsetQuery = async (leader, partitions) => {
+      const results = await timestampQuery(timestamp, isolationLevelOf(isolation))(
+        leader,
+        partitions,
+      )
+      for (const { partition, leaderEpoch = -1 } of timestamp === LATEST ? results : []) {
+        this.#leaderEpochs.set(partition, leaderEpoch)
+        if (isFirstEnd) this.endEpochs.set(partition, leaderEpoch)
+      }
+      return results
+    }
+    return this.brokers.withFailover(async () => {
+      const leaders = this.#leaders ?? (await this.#findLeaders())
+      this.#leaders = undefined
+      const offsets = await queryLeaders(this.brokers, leaders, query)
+      this.#leaders = leaders
+      return offsets
+    }, isRetriablePartitionError)
+  }
+
+  /** @throws TopicGoneError if the topic was deleted or recreated, which ListOffsets does not reveal */
+  async requireSameTopic(): Promise<void> {
+    this.#leaders = await this.brokers.withFailover(() => this.#findLeaders())
+  }
+
+  /** Waits for a deleted topic to exist again. @returns whether it has another id then */
+  async awaitRecreation(): Promise<boolean> {
+    const find = () => this.brokers.requireLeaders(this.options.topic)
+    const { topicId } = await this.brokers.withFailover(find, isRetriablePartitionError)
+    return topicId !== this.topicId
+  }
+
+  /** Announces the next ranges of {@link read}, in order, so that their first records are fetched together. */
+  expect(ranges: readonly OffsetRange[]): void {
+    this.#readAhead = new ReadAhead(this.brokers, this.topicId, this.options.isolation, ranges)
+  }
+
+  /** Limits the further reads to the records at these offsets, which an earlier read has found. */
+  restrictTo(offsets: OffsetLists): void {
+    this.#selected = offsets
+  }
+
+  /**
+   * @param range must end at or before an end offset that {@link offsetsAt} has returned
+   * @returns false if the visitor has stopped the read
+   */
+  async read(
+    range: OffsetRange,
+    visit: Visit,
+    pause?: Pause,
+    options?: Pick<ScanOptions, 'maxFetchBytes' | 'skips'>,
+  ): Promise<boolean> {
+    if (this.#selected === undefined) return this.#readAll(range, visit, pause, options)
+    return this.readOffsets(range, this.#selected.get(range.partition) ?? [], visit, pause, options)
+  }
+
+  /** Like {@link read}, for the records at some ascending offsets, which an earlier read has found. */
+  async readOffsets(
+    range: OffsetRange,
+    offsets: readonly number[] | Float64Array,
+    visit: Visit,
+    pause?: Pause,
+    options?: Pick<ScanOptions, 'maxFetchBytes' | 'skips'>,
+  ): Promise<boolean> {
+    let next = offsets.findLastIndex((offset) => offset < range.from) + 1
+    let missing = 0
+    const advanceTo = (offset: number): void => {
+      for (; next < offsets.length && offsets[next]! < offset; next++) missing++
+    }
+    const visitSelected: Visit = (batch, at, record) => {
+      advanceTo(record.offset)
+      if (offsets[next] !== record.offset) return true
+      next++
+      return visit(batch, at, record)
+    }
+    // A skipped record would count as missing.
+    const isComplete = await this.#readAll(range, visitSelected, pause, {
+      ...options,
+      skips: undefined,
+      // The read that has found the offsets has counted the omitted records.
+      onOmitted: undefined,
+    })
+    if (isComplete) advanceTo(range.to)
+    if (missing > 0) {
+      this.reportLoss(
+        `${partitionName(range)} has lost ${counted(missing, 'selected record')} during the read, as through compaction. Repeat the command`,
+      )
+    }
+    return isComplete
+  }
+
+  async #readAll(
+    range: OffsetRange,
+    visit: Visit,
+    pause?: Pause,
+    options?: Pick<ScanOptions, 'maxFetchBytes' | 'skips' | 'onOmitted'>,
+  ): Promise<boolean> {
+    const { isolation, onDamage } = this.options
+    const scan = new PartitionScan(this.brokers, range, {
+      onOmitted: this.omitted.get(range.partition)?.listenerAt(range.from),
+      ...options,
+      prefetched: (await this.#readAhead?.take(range)) ?? [],
+      topicId: this.topicId,
+      isolation,
+      times: testedRange(this.options.times),
+      onDamage,
+      onDeleted: (deleted) => this.reportLoss(deletionWarning(deleted)),
+    })
+    // A new leader, or one that reads from tiered storage, can respond without records for a while.
+    let emptyResponses = 0
+    while (emptyResponses < MAX_EMPTY_RESPONSES) {
+      const { offset } = scan
+      const isComplete = await scan.read(visit, pause)
+      await this.#checkEpoch(scan)
+      if (!isComplete) return false
+      if (scan.offset >= range.to || (await this.#isRestCompacted(scan))) return true
+      emptyResponses = scan.offset > offset ? 1 : emptyResponses + 1
+      await sleep(this.brokers.clock, EMPTY_BACKOFF_MS)
+    }
+    this.reportLoss(
+      `skipped ${offsetsText({ ...range, from: scan.offset })}, for which the leader returns no records. Unless compaction has removed them, repeat the command`,
+    )
+    return true
+  }
+
+  /** Reports selected records that a read omits. */
+  reportLoss(message: string): void {
+    const { warn, onLoss = warn } = this.options
+    onLoss(message)
+  }
+
+  /** Reports a log that was truncated ahead of the scan, and has grown again. */
+  async #checkEpoch({ range, lastEpoch }: PartitionScan): Promise<void> {
+    const endEpoch = this.endEpochs.get(range.partition) ?? -1
+    if (endEpoch < 0 || lastEpoch <= endEpoch) return
+    this.endEpochs.set(range.partition, lastEpoch)
+    this.#leaders = undefined
+    await this.offsetsAt(LATEST)
+    // After a restore of older metadata, a log has epochs that its leader has not reached. No election has caused those.
+    if (this.#leaderEpochs.get(range.partition)! < lastEpoch) return
+    this.reportLoss(
+      `${partitionName(range)} was truncated during the read, as after an unclean leader election, so newer records have replaced some of the selected ones`,
+    )
+  }
+
+  /** Whether the next batch starts after the range. @throws KafkaError if the log has become shorter */
+  async #isRestCompacted({ range, offset }: PartitionScan): Promise<boolean> {
+    const { topic, partition } = range
+    // A new leader rejects ListOffsets until it has reached the former high watermark (KIP-207).
+    const end = offsetIn(await this.offsetsAt(LATEST), topic, partition)
+    if (end < range.to) throw new TruncationError(range, end, Math.min(end, offset))
+    const leader = this.brokers.leader(topic, partition)
+    const limits = { isolation: 'read_uncommitted', maxBytes: 1 } as const
+    const position = { topic, topicId: this.topicId, partition, offset }
+    // The next fetch of the scan handles any error.
+    const fetched = await fetchPartition(leader, position, limits).catch(() => undefined)
+    if (!fetched?.records || fetched.records.length < HEADER_SIZE) return false
+    return baseOffset(fetched.records, 0) >= range.to
+  }
+
+  async #findLeaders(): Promise<LedPartition[]> {
+    const { topic } = this.options
+    const metadata = await this.brokers.requireTopic(topic, this.topicId)
+    const selected = new Set(this.partitions)
+    const found = partitionsIn([metadata]).filter((each) => selected.has(each.partition))
+    const leaderless = found.find(({ leader }) => leader < 0)
+    if (leaderless !== undefined) throw noLeaderError(topic, leaderless.partition)
+    return found
+  }
+}

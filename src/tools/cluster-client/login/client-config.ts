@@ -1,0 +1,44 @@
+import type { ClientSecurity } from '../../../client/authentication.js'
+import { securityConfigs } from '../../../metadata/config/broker/security.js'
+import { Config } from '../../../metadata/config/config.js'
+import { ConfigException } from '../../../metadata/config/config-exception.js'
+import { type ClientEnvironment, configuredLogin } from './configured-login.js'
+
+const PROTOCOLS = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL']
+
+/**
+ * Builds client security from Kafka client properties: `security.protocol`, `ssl.*` and `sasl.*`.
+ * @returns undefined for PLAINTEXT
+ * @throws ConfigException that names the invalid setting and contains no secrets
+ */
+export async function clientSecurity(
+  properties: ReadonlyMap<string, string>,
+  environment: ClientEnvironment,
+): Promise<ClientSecurity | undefined> {
+  const protocol = (properties.get('security.protocol') ?? 'PLAINTEXT').trim().toUpperCase()
+  if (!PROTOCOLS.includes(protocol)) {
+    throw new ConfigException(
+      `Invalid security.protocol ${protocol}: must be one of ${PROTOCOLS.join(', ')}`,
+    )
+  }
+  if (protocol === 'PLAINTEXT') return undefined
+  return {
+    ...(protocol.endsWith('SSL') && { tls: await clientTls(properties) }),
+    ...(protocol.startsWith('SASL') && { login: await configuredLogin(properties, environment) }),
+  }
+}
+
+/** Imports the keystore readers lazily, because only TLS clients need them. */
+async function clientTls(properties: ReadonlyMap<string, string>): Promise<ClientSecurity['tls']> {
+  const { configuredStores } = await import('../../../security/tls/configured-stores.js')
+  const { secureContext } = await import('../../../security/tls/secure-context.js')
+  const settings = new Config(securityConfigs, properties)
+  const context = secureContext(settings, configuredStores(settings), {
+    isClient: true,
+    trusts: true,
+  })
+  return {
+    context: () => context,
+    checksHost: settings.get('ssl.endpoint.identification.algorithm') !== '',
+  }
+}

@@ -1,0 +1,49 @@
+import type { RequestClient } from '../../../client/node-client.js'
+import type { Clock } from '../../../env/time/clock.js'
+import { ifSupported } from '../../admin/if-supported.js'
+import { type QuorumView, quorumView } from './quorum.js'
+
+const QUORUM_TIMEOUT_MS = 2000
+
+export interface QuorumStatus {
+  /** Null if there is a problem, or if the cluster is based on ZooKeeper. */
+  readonly quorum: QuorumView | null
+  /** The reason why the state of the quorum is unknown. */
+  readonly quorumProblem?: string
+}
+
+/**
+ * Describes the quorum within a time limit. A broker retries a forwarded request for a minute, so the probe
+ * keeps at most one in flight per broker.
+ */
+export class QuorumProbe {
+  readonly #inFlight = new WeakMap<RequestClient, Promise<QuorumStatus>>()
+
+  /** @param clock the pacing clock */
+  constructor(private readonly clock: Clock) {}
+
+  status(client: RequestClient): Promise<QuorumStatus> {
+    const status = this.#inFlight.get(client) ?? this.#request(client)
+    this.#inFlight.set(client, status)
+    return status
+  }
+
+  #request(client: RequestClient): Promise<QuorumStatus> {
+    return new Promise((resolve) => {
+      const timer = this.clock.after(QUORUM_TIMEOUT_MS, () => {
+        const quorumProblem = `No active controller is reachable: DescribeQuorum got no response within ${QUORUM_TIMEOUT_MS / 1000} s`
+        resolve({ quorum: null, quorumProblem })
+      })
+      const finish = (status: QuorumStatus): void => {
+        timer.cancel()
+        this.#inFlight.delete(client)
+        resolve(status)
+      }
+      ifSupported(quorumView({ client })).then(
+        (quorum) => finish({ quorum: quorum ?? null }),
+        (error: Error) =>
+          finish({ quorum: null, quorumProblem: `DescribeQuorum failed (${error.message})` }),
+      )
+    })
+  }
+}

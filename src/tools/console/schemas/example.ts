@@ -1,0 +1,35 @@
+import { moduleBase } from '../../../env/process/runtime-require.js'
+import { type Executor, inlineExecutor, JobTimeoutError } from '../../../env/threads/executor.js'
+import { ThreadExecutor } from '../../../env/threads/thread-executor.js'
+import type { GeneratorSchema } from '../../record-io/generate/generator.js'
+import { exampleJob, type SchemaExample } from './example-job.js'
+
+/** The bundled source of `generator-worker.ts`. Defined by the build. */
+declare const SAMSA_GENERATOR_WORKER: string
+
+/** Includes loading the generator, and generating the value after it is compiled. */
+const MAX_JOB_MS = 15_000
+
+/** Generates examples in a worker thread, because compiling a schema cannot yield. The thread exits when it is idle. */
+export class ExampleGenerator {
+  readonly #executor = openExecutor()
+
+  async generate(schema: GeneratorSchema, nowMs: number): Promise<SchemaExample> {
+    try {
+      return await this.#executor.run(exampleJob, { schema, nowMs })
+    } catch (error) {
+      if (!(error instanceof JobTimeoutError)) throw error
+      return { problem: `cannot generate values: ${error.message}` }
+    }
+  }
+}
+
+/** Unbundled sources and the playground have no worker script, and run the job inline. */
+function openExecutor(): Executor {
+  try {
+    const script = SAMSA_GENERATOR_WORKER
+    return new ThreadExecutor({ script, base: moduleBase, maxThreads: 1, maxJobMs: MAX_JOB_MS })
+  } catch {
+    return inlineExecutor
+  }
+}

@@ -1,0 +1,99 @@
+import type { HttpHandler } from '../../../env/net/http.js'
+import { KafkaError } from '../../../protocol/errors.js'
+import { ProblemMonitor } from '../../diagnostics/diagnosis/report/monitor.js'
+import { CONSOLE_PATH } from '../../embedded/control/endpoint.js'
+import type { HttpError } from '../../http/http-error.js'
+import { mountHandlers } from '../../http/mounted.js'
+import { type Route, withPrefix } from '../../http/route.js'
+import { Router } from '../../http/router.js'
+import { explainError } from '../../protocol-reference/explain-error.js'
+import { aboutRoutes } from '../about.js'
+import { aclRoutes } from '../acls.js'
+import { captureRoutes } from '../capture/routes.js'
+import { clientsRoutes } from '../clients/routes.js'
+import { clusterRoutes } from '../cluster/routes.js'
+import type { ConsoleContext } from '../context.js'
+import { decodeRoutes } from '../decode/routes.js'
+import { diagramRoutes } from '../diagram/routes.js'
+import { lagRoutes } from '../groups/lag-routes.js'
+import { groupsRoutes } from '../groups/routes.js'
+import { logFilesRoutes } from '../log-files/routes.js'
+import { referenceRoutes } from '../reference/routes.js'
+import { schemasRoutes } from '../schemas/routes.js'
+import { topicClientRoutes } from '../topics/client-routes.js'
+import { topicsRoutes } from '../topics/routes.js'
+import { transactionsRoutes } from '../transactions/routes.js'
+import { type PageFile, PageServer } from './page-server.js'
+import { playgroundServer } from './playground-site.js'
+
+const PLAYGROUND_PATH = `${CONSOLE_PATH}/playground`
+const API_PATH = `${CONSOLE_PATH}/api`
+
+export interface ConsoleOptions {
+  readonly context: ConsoleContext
+  /** Loads the static files by name. Called when a browser requests one. */
+  readonly files: () => Promise<ReadonlyMap<string, PageFile>>
+  /** Maps an error thrown by the context to an HTTP error. */
+  readonly failureOf: (error: unknown) => HttpError | undefined
+}
+
+/** Handles all requests under {@link CONSOLE_PATH}. */
+export function consoleHandler({ context, files, failureOf }: ConsoleOptions): HttpHandler {
+  const routes = withPrefix(API_PATH, consoleRoutes(openMonitor(context)).map(withExplainedErrors))
+  const { logger } = context
+  return mountHandlers(
+    [
+      [API_PATH, new Router({ routes, context, failureOf, logger })],
+      [PLAYGROUND_PATH, playgroundServer(PLAYGROUND_PATH)],
+    ],
+    new PageServer(CONSOLE_PATH, files),
+  )
+}
+
+const withExplainedErrors = (route: Route<ConsoleContext>): Route<ConsoleContext> => ({
+  ...route,
+  handle: async (call) => {
+    try {
+      return await route.handle(call)
+    } catch (error) {
+      if (!(error instanceof KafkaError) || explainError(error) === error.message) throw error
+      throw new KafkaError(error.code, explainError(error), { cause: error })
+    }
+  },
+})
+
+function openMonitor(context: ConsoleContext): ProblemMonitor {
+  const { recording, hasFault } = context
+  const monitor = new ProblemMonitor({
+    clock: recording.clock,
+    journal: () => context.journal?.entries() ?? [],
+    source: () => ({
+      ...context.localEvidence?.(),
+      brokers: context.brokers(),
+      wallMs: context.nowMs(),
+      capture: recording.capture.window(),
+      hasFault,
+    }),
+  })
+  recording.closeListeners.add(() => monitor.close())
+  return monitor
+}
+
+/** Routes under `/console/api`. They are private to the console's pages and change with them. */
+export const consoleRoutes = (monitor: ProblemMonitor): readonly Route<ConsoleContext>[] => [
+  ...aboutRoutes(),
+  ...clientsRoutes(monitor),
+  ...diagramRoutes(),
+  ...groupsRoutes(monitor),
+  ...lagRoutes(monitor),
+  ...transactionsRoutes(),
+  ...topicsRoutes(),
+  ...topicClientRoutes(),
+  ...schemasRoutes(),
+  ...aclRoutes(),
+  ...logFilesRoutes(),
+  ...clusterRoutes(),
+  ...captureRoutes(monitor),
+  ...referenceRoutes(),
+  ...decodeRoutes(),
+]

@@ -1,0 +1,280 @@
+import { hasCode } from '../../../client/retry.js'
+import { yieldToEventLoop } from '../../../env/time/scheduler.js'
+import { ErrorCode } from '../../../protocol/errors.js'
+import { withAdvice } from '../../../util/error-message.js'
+import { shellOption } from '../../../util/shell-quote.js'
+import { type LineChunk, lineChunks } from '../../../util/text.js'
+import { badRequest, withBadRequestErrors } from '../../http/http-error.js'
+import { type Route, route } from '../../http/route.js'
+import {
+  anyObject,
+  either,
+  flag,
+  integer,
+  list,
+  mapOf,
+  type Of,
+  object,
+  text,
+} from '../../http/schema.js'
+import { parseJsonLines } from '../../record-io/json/json-lines.js'
+import { MIB, UPLOAD_LIMITS } from '../../record-io/read/read-limits.js'
+import { type FileOptions, recordFile } from '../../record-io/read/record-file.js'
+import { partitionedByKey, type RecordSource } from '../../record-io/read/record-source.js'
+import {
+  checkRowOptions,
+  flagOf,
+  type Reading,
+  ReadingError,
+  ROW_OPTIONS,
+  type RowOptions,
+} from '../../record-io/read/row-options.js'
+import {
+  checkExportedSchemas,
+  type ExportedSchema,
+} from '../../record-io/schemas/exported-schemas.js'
+import { schemaSerializer } from '../../record-io/schemas/schema-serializer.js'
+import { topicSubject } from '../../record-io/schemas/topic-schemas.js'
+import { TopicSerializers } from '../../record-io/schemas/topic-serializers.js'
+import { objectAt } from '../../record-io/values/record-seed.js'
+import { refuseExpiries } from '../../record-io/write/expiry.js'
+import { importCommand } from '../../record-io/write/import-command.js'
+import { type PreviewRecord, previewOf } from '../../record-io/write/import-preview.js'
+import { describeTarget, RecordImport } from '../../record-io/write/record-import.js'
+import type { ProducedBatch } from '../../record-io/write/topic-writer.js'
+import type { SerializerAdvice } from '../../record-io/write/validation-advice.js'
+import { RegistryError } from '../../schema-registry/registry-error.js'
+import type { ConsoleContext } from '../context.js'
+
+const FILE_LIMITS = { ...UPLOAD_LIMITS, fileBytes: 256 * MIB }
+const SLICE_LENGTH = 64 * 1024
+
+/**
+ * The page sends a large export twice, in chunks: first with `dryRun`, and then with all the `schemas` that the dry
+ * runs returned.
+ */
+const ImportRequest = object(
+  { lines: text(), firstLine: integer() },
+  { dryRun: flag(), partitionByKey: flag(), resume: text(), schemas: list(anyObject()) },
+)
+
+/** A whole data file, or the first lines of a large one. */
+const FileRequest = object(
+  { name: text(), base64: text() },
+  {
+    dryRun: flag(),
+    partitionByKey: flag(),
+    resume: text(),
+    options: mapOf(either(text(), integer())),
+    valueSubject: text(),
+    skipSchemas: flag(),
+  },
+)
+
+export type FileResult = CheckedFile | UnclearFile
+
+export interface CheckedFile extends ImportResult {
+  readonly layout: string
+  /** Whether the file is JSON Lines of records, which can be sent in chunks. */
+  readonly hasRecordLines: boolean
+  readonly preview: readonly PreviewRecord[]
+}
+
+/** The result of a dry run if the file needs other options. Each reading has the complete options. */
+export interface UnclearFile {
+  readonly problem: string
+  readonly readings: readonly Reading[]
+}
+
+export interface ImportResult {
+  /** The number of records in the lines. */
+  readonly count: number
+  readonly produced: readonly ProducedBatch[]
+  /** The schemas of the request and of its lines. */
+  readonly schemas: readonly ExportedSchema[]
+  readonly warnings: readonly string[]
+}
+
+export const importRoutes = (): readonly Route<ConsoleContext>[] => [
+  route({
+    method: 'POST',
+    path: '/topics/{topic}/import',
+    body: ImportRequest,
+    handle: ({ context, params, body }) =>
+      withBadRequestErrors(() =>
+        importRecords(
+          context,
+          params.topic!,
+          linesSource(body, params.topic!),
+          body,
+          valueSubjectAdvice(params.topic!, 'FILE', {}),
+        ),
+      ),
+  }),
+  route({
+    method: 'POST',
+    path: '/topics/{topic}/import-file',
+    body: FileRequest,
+    handle: ({ context, params, body, onAbandoned }) => {
+      const abort = new AbortController()
+      // A real import continues, so that it writes the whole file.
+      if (body.dryRun) onAbandoned(() => abort.abort(badRequest('The request was cancelled')))
+      return withBadRequestErrors(() => importFile(context, params.topic!, body, abort.signal))
+    },
+  }),
+]
+
+const labelOf = (option: string): string => flagOf(option).replace('-', ' ')
+
+function advise(changes: RowOptions): string {
+  const given = Object.entries(changes).filter(([, value]) => value !== undefined)
+  return given
+    .map(([name, value]) => `set ${labelOf(name)} to ${JSON.stringify(value)}`)
+    .join(' and ')
+}
+
+async function importFile(
+  context: ConsoleContext,
+  topic: string,
+  body: Of<typeof FileRequest>,
+  signal: AbortSignal,
+): Promise<FileResult> {
+  const given: RowOptions = objectAt('options', body.options ?? {}, ROW_OPTIONS)
+  checkRowOptions(given, labelOf)
+  const content = Buffer.from(body.base64, 'base64')
+  const decision = { layout: '', hasRecordLines: false }
+  const onLayout: FileOptions['onLayout'] = (description, { syntax, rows }) => {
+    const convertsTimes = (given.timestampUnit ?? given.dateOrder) !== undefined
+    decision.layout = description
+    decision.hasRecordLines =
+      syntax === 'jsonl' && rows === 'records' && !convertsTimes && !serializer && !serializers.key
+  }
+  const read = (more: Partial<FileOptions>): RecordSource =>
+    recordFile(content, body.name, () => topic, {
+      ...given,
+      decodesAvro: body.valueSubject !== undefined,
+      advise,
+      limits: FILE_LIMITS,
+      ...more,
+    })
+  const serializers = await importSerializers(context, topic, read({}), body)
+  const { value: serializer } = serializers
+  const open = (isPreview: boolean): RecordSource =>
+    read({ hasSchema: serializer !== undefined, isPreview, onLayout })
+  try {
+    const rows = cancellable(open(false), signal)
+    const source = serializers.apply(rows)
+    const result = await importRecords(
+      context,
+      topic,
+      source,
+      body,
+      valueSubjectAdvice(topic, body.name, given),
+    )
+    return { ...result, ...decision, preview: await previewOf(open(true)) }
+  } catch (error) {
+    serializers.explain(error, 'To write plain text on purpose, select Skip schemas')
+    if (!(error instanceof ReadingError) || !body.dryRun) throw error
+    const readings = error.readings.map(({ action, options }) => ({
+      action,
+      options: { ...given, ...options },
+    }))
+    return { problem: error.problem, readings }
+  }
+}
+
+/** @throws HttpError if the subject does not exist, or has a rule for writing */
+async function importSerializers(
+  context: ConsoleContext,
+  topic: string,
+  rows: RecordSource,
+  { valueSubject, skipSchemas }: Of<typeof FileRequest>,
+): Promise<TopicSerializers> {
+  const registry = await context.schemas()
+  try {
+    return await TopicSerializers.open(rows, async (part) => {
+      const named = part === 'value' ? valueSubject : undefined
+      const subject = named ?? (skipSchemas ? undefined : await topicSubject(registry, topic, part))
+      if (subject === undefined) return undefined
+      const open = () => schemaSerializer(registry, registry.formats, { subject })
+      return { isNamed: named !== undefined, open }
+    })
+  } catch (error) {
+    throw error instanceof RegistryError && error.status < 500
+      ? badRequest(error.message, error)
+      : error
+  }
+}
+
+function valueSubjectAdvice(topic: string, file: string, options: RowOptions): SerializerAdvice {
+  return (part, subject) => {
+    if (part === 'key') return undefined
+    const command = importCommand([topic, file], options, [shellOption('--value-subject', subject)])
+    return `set value subject to ${subject}, or run: ${command}`
+  }
+}
+
+const cancellable = (source: RecordSource, signal: AbortSignal): RecordSource =>
+  async function* () {
+    for await (const chunk of source()) {
+      signal.throwIfAborted()
+      yield chunk
+    }
+  }
+
+/** Parses lines in slices, between which the broker serves its clients. */
+function linesSource({ lines, firstLine }: LineChunk, topic: string): RecordSource {
+  const slices: string[] = []
+  for (let at = 0; at < lines.length; at += SLICE_LENGTH)
+    slices.push(lines.slice(at, at + SLICE_LENGTH))
+  return async function* () {
+    for await (const chunk of lineChunks(slices)) {
+      yield parseJsonLines({ ...chunk, firstLine: firstLine + chunk.firstLine - 1 }, () => topic)
+      await yieldToEventLoop()
+    }
+  }
+}
+
+async function importRecords(
+  context: ConsoleContext,
+  topic: string,
+  source: RecordSource,
+  { dryRun, partitionByKey, resume, firstLine, schemas = [] }: Partial<Of<typeof ImportRequest>>,
+  serializerAdvice: SerializerAdvice,
+): Promise<ImportResult> {
+  const brokers = context.brokers()
+  const input = await RecordImport.read(partitionByKey ? partitionedByKey(source) : source)
+  input.schemas.add('the file', checkExportedSchemas('schemas', schemas))
+  const topics = new Map([[topic, await describeTarget(brokers, topic)]])
+  const warnings = withPartitionAdvice(() => input.check(topics, context.nowMs()))
+  refuseExpiries(input.findExpiries(topic, topics.get(topic)!, context.nowMs()), (settings) => [
+    `To keep the records, first set ${settings.join(' and ')} in the topic's configs`,
+  ])
+  await input.checkSchemas(context.schemas)
+  warnings.push(
+    ...(await input.validate(topics, { brokers, registry: context.schemas, serializerAdvice })),
+  )
+  const progress = input.progress(topics, resume)
+  // The page skips the chunks before this line, and returns the rest of the token.
+  const prefix = firstLine === undefined ? '' : `${firstLine}@`
+  const produced: ProducedBatch[] = []
+  if (!dryRun) {
+    warnings.push(...(await input.registerSchemas(brokers)))
+    const onWritten = (batches: readonly ProducedBatch[]) => produced.push(...batches)
+    await input.reportingProgress(
+      () => input.write({ brokers, topics, nowMs: () => context.nowMs(), onWritten, progress }),
+      (token) => `enter the resume token ${prefix}${token}`,
+    )
+  }
+  return { count: input.count, produced, schemas: input.schemas.schemas, warnings }
+}
+
+/** Names the remedy for a file whose records have partitions that the topic lacks. */
+function withPartitionAdvice<T>(check: () => T): T {
+  try {
+    return check()
+  } catch (error) {
+    if (!hasCode(error, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)) throw error
+    throw withAdvice(error as Error, 'Select Partition by key, or add partitions to the topic.')
+  }
+}

@@ -1,0 +1,171 @@
+// Converts a request for records to a query, and the records to rows.
+
+import { partitionsOf } from '../../cluster-client/metadata.js'
+import { withBadRequestErrors } from '../../http/http-error.js'
+import {
+  either,
+  flag,
+  integer,
+  list,
+  mapOf,
+  number,
+  type Of,
+  object,
+  oneOf,
+  text,
+} from '../../http/schema.js'
+import { byteConditionsOf, byteFilter } from '../../record-io/display/byte-filter.js'
+import { decodedParts, type EncodedRow, encodedRow } from '../../record-io/display/decoded-rows.js'
+import { obstacleFinder } from '../../record-io/display/filter-obstacle.js'
+import type { StoredRecord } from '../../record-io/display/message-row.js'
+import {
+  type Condition,
+  type DecodedParts,
+  OPERATORS,
+  PLACES,
+  type RecordData,
+  TypeMismatches,
+} from '../../record-io/display/record-filter.js'
+import { matchFinder } from '../../record-io/display/record-matches.js'
+import { pathOrField } from '../../record-io/json/json-path.js'
+import { encodedData } from '../../schema-registry/decoding/framing.js'
+import type { ConsoleContext } from '../context.js'
+import { Columns, cellFinder } from './columns.js'
+import { deserialize, filteredParts, isDeserialized, withDeserialized } from './deserializers.js'
+import { ListedRecords, listedOffsets } from './latest-values.js'
+import { limitedFilter } from './limited-filter.js'
+import { MAX_PREVIEW_BYTES, type MatchedRow, type PageQuery } from './message-page.js'
+import { DESERIALIZERS, type Deserializers } from './standard-deserializers.js'
+
+export type ReadContext = Pick<ConsoleContext, 'brokers' | 'schemas' | 'logger'>
+
+export const MAX_ROWS = 1000
+
+export const Offsets = mapOf(integer(undefined, 0))
+export const Position = either(
+  object({ offsets: Offsets }),
+  either(
+    object({ edge: oneOf(['oldest', 'newest']) }),
+    either(
+      object({ offset: integer(undefined, 0) }),
+      either(object({ timeMs: integer() }), object({ part: number() })),
+    ),
+  ),
+)
+export const DeserializerNames = { key: oneOf(DESERIALIZERS), value: oneOf(DESERIALIZERS) }
+export const Selection = {
+  deserializers: object({}, DeserializerNames),
+  /** Defaults to all partitions. */
+  partitions: list(integer(undefined, 0)),
+  /** Hides the records before these offsets. */
+  floor: Offsets,
+  only: ListedRecords,
+  times: object({}, { fromMs: integer(), untilMs: integer() }),
+  /** The start offsets of an earlier page of this selection. */
+  starts: Offsets,
+  conditions: list(
+    object({ place: oneOf(PLACES), operator: oneOf(OPERATORS) }, { name: text(), text: text() }),
+  ),
+}
+export const PageRequest = object(
+  { at: Position, direction: oneOf(['before', 'after']) },
+  {
+    ...Selection,
+    columns: Columns,
+    max: integer(undefined, 1, MAX_ROWS),
+    withControl: flag(),
+    waitMs: integer(),
+  },
+)
+export type PageRequest = Of<typeof PageRequest>
+
+/** @throws HttpError, KafkaError */
+export async function queryOf(
+  context: ReadContext,
+  topic: string,
+  body: Omit<PageRequest, 'waitMs'>,
+): Promise<
+  PageQuery & { readonly mismatches: TypeMismatches; readonly checkFilter: () => Promise<void> }
+> {
+  const mismatches = new TypeMismatches()
+  const {
+    partitions,
+    conditions,
+    max = MAX_ROWS,
+    deserializers,
+    columns,
+    only,
+    ...rest
+  } = await withBadRequestErrors(() => withPaths(body))
+  const filter =
+    conditions.length === 0
+      ? undefined
+      : await withBadRequestErrors(() => limitedFilter(conditions, mismatches))
+  // The limits of a filter also apply to the paths of the columns.
+  await withBadRequestErrors(() =>
+    compileFilter(columns.map((each) => ({ ...each, operator: 'exists' }))),
+  )
+  const decodesAll = isDeserialized(topic, deserializers)
+  // A regular expression has to run under the filter's time limit.
+  const firstPattern = conditions.findIndex(({ operator }) => operator === 'matches')
+  const unlimited = firstPattern < 0 ? conditions : conditions.slice(0, firstPattern)
+  const byteConditions = decodesAll ? [] : byteConditionsOf(unlimited, mismatches)
+  const decode = (records: readonly RecordData[]) =>
+    filteredParts(topic, records, deserializers, (others) => decodedParts(context, topic, others))
+  return {
+    ...rest,
+    topic,
+    max,
+    partitions: partitions ?? (await partitionsOf(context.brokers(), topic)),
+    only: only && (await listedOffsets(context.brokers(), topic, only)),
+    isPlain: (record) =>
+      !decodesAll && !encodedData(record, 'key') && !encodedData(record, 'value'),
+    decode: filter !== undefined || columns.length > 0 ? decode : undefined,
+    filter,
+    createSkipper: byteConditions.length > 0 ? () => byteFilter(byteConditions) : undefined,
+    findObstacle: obstacleFinder(conditions, compileFilter),
+    mismatches,
+    checkFilter: () => withBadRequestErrors(() => mismatches.check()),
+  }
+}
+
+/** Takes a name that is no JSON path as one field. @throws TypeError */
+function withPaths<B extends Pick<PageRequest, 'conditions' | 'columns'>>(body: B) {
+  const withPath = <F extends Pick<Condition, 'place' | 'name'>>(field: F): F =>
+    field.place.endsWith('json') ? { ...field, name: pathOrField(field.name ?? '') } : field
+  const { conditions = [], columns = [] }: Pick<PageRequest, 'conditions' | 'columns'> = body
+  return { ...body, conditions: conditions.map(withPath), columns: columns.map(withPath) }
+}
+
+const compileFilter = (conditions: readonly Condition[]) =>
+  limitedFilter(conditions, new TypeMismatches())
+
+export const displayedRow = (
+  topic: string,
+  stored: StoredRecord,
+  deserializers: Deserializers | undefined,
+  maxBytes: number,
+): EncodedRow =>
+  withDeserialized(
+    encodedRow(stored, maxBytes),
+    deserialize(topic, stored.record, deserializers),
+    maxBytes,
+  )
+
+/** Returns a function that converts a record to a table row, with its matches and the cells of its columns. */
+export function previewRows(
+  topic: string,
+  request: Pick<PageRequest, 'conditions' | 'deserializers' | 'columns'>,
+): (stored: StoredRecord, decoded?: DecodedParts) => EncodedRow & MatchedRow {
+  const { conditions, deserializers, columns } = withPaths(request)
+  const findMatches = matchFinder(conditions, compileFilter)
+  const findCells = columns.map(cellFinder)
+  return (stored, decoded) => {
+    const row = displayedRow(topic, stored, deserializers, MAX_PREVIEW_BYTES)
+    return {
+      ...row,
+      ...(conditions.length > 0 && { matches: findMatches(stored.record, decoded) }),
+      ...(columns.length > 0 && { cells: findCells.map((find) => find(stored.record, decoded)) }),
+    }
+  }
+}

@@ -1,0 +1,128 @@
+import { useState } from 'preact/hooks'
+import { listed } from '../../../../util/format.js'
+import { groupBy } from '../../../../util/group-by.js'
+import type { Problem } from '../../../diagnostics/diagnosis/report/problems.js'
+import type { ClientsOverview } from '../../clients/clients.js'
+import { InlineMarkdown } from '../components/display.js'
+import { Findings } from '../components/findings.js'
+import { formatCount } from '../components/format.js'
+import { linkTo } from '../location.js'
+
+const STORAGE_KEY = 'samsa-dismissed-problems'
+
+/** Returns the ids of the problems that the user has dismissed in this tab, and their setter. */
+function useDismissed(): readonly [readonly string[], (ids: readonly string[]) => void] {
+  const [ids, setIds] = useState<readonly string[]>(() =>
+    JSON.parse(storage()?.getItem(STORAGE_KEY) ?? '[]'),
+  )
+  const store = (next: readonly string[]): void => {
+    setIds(next)
+    storage()?.setItem(STORAGE_KEY, JSON.stringify(next))
+  }
+  return [ids, store]
+}
+
+function storage(): Storage | undefined {
+  try {
+    return sessionStorage
+  } catch {
+    // The browser denies access if the user blocks site data.
+    return undefined
+  }
+}
+
+/** Lists the current problems, or states that there are none. */
+export function Problems({ overview }: { overview: ClientsOverview }) {
+  const { problems, limitations, isCoordinatorMissing } = overview
+  const [dismissed, setDismissed] = useDismissed()
+  const shown = problems.filter(({ id }) => !dismissed.includes(id))
+  const hidden = problems.length - shown.length
+  const none = isCoordinatorMissing ? 'The diagnosis is incomplete' : 'No problems found'
+  return (
+    <section class="problems" aria-label="Problems">
+      <div class="clients-head">
+        <h1>{problems.length === 0 ? none : formatCount(problems.length, 'problem')}</h1>
+        {hidden > 0 && (
+          <button type="button" onClick={() => setDismissed([])}>
+            Show {hidden} dismissed
+          </button>
+        )}
+      </div>
+      {shown.map((problem) => (
+        <ProblemCard
+          key={problem.id}
+          problem={problem}
+          onDismiss={() => setDismissed([...dismissed, problem.id])}
+        />
+      ))}
+      {limitations.length > 0 && <small>{limitations.join(' ')}</small>}
+    </section>
+  )
+}
+
+/** Shows one line for each rule, which expands to its notes. */
+export const Notes = ({ notes }: { notes: readonly Problem[] }) =>
+  notes.length === 0 ? null : (
+    <section class="client-notes" aria-label="Notes">
+      <div class="clients-head">
+        <h2>Notes</h2>
+        <p>These states may be intended.</p>
+      </div>
+      {[...groupBy(notes, ({ rule }) => rule)].map(([rule, same]) => (
+        <details key={rule}>
+          <summary>
+            {same[0]!.title}: {listed(same.map(({ kind, name }) => name || kind))}
+          </summary>
+          <div class="problems">
+            {same.map((note) => (
+              <ProblemCard key={note.id} problem={note} />
+            ))}
+          </div>
+        </details>
+      ))}
+    </section>
+  )
+
+export function ProblemCard({ problem, onDismiss }: { problem: Problem; onDismiss?: () => void }) {
+  const { tone, title, kind, name, groups, cause, remedy, findings } = problem
+  return (
+    <article class={`problem-card ${tone}`}>
+      <header>
+        <h2>{title}</h2>
+        {kind !== 'Group' && (
+          <span>
+            {kind} {name}
+          </span>
+        )}
+        {groups.map((groupId) => (
+          <a key={groupId} href={linkTo(['groups', groupId])}>
+            Group {groupId}
+          </a>
+        ))}
+        {onDismiss && (
+          <button
+            type="button"
+            aria-label={`Dismiss: ${title}, ${kind} ${name}`}
+            onClick={onDismiss}
+          >
+            Dismiss
+          </button>
+        )}
+      </header>
+      <dl>
+        <dt>Cause</dt>
+        <dd>
+          <InlineMarkdown text={cause} />
+        </dd>
+        <dt>Remedy</dt>
+        <dd>
+          <InlineMarkdown text={remedy} />
+        </dd>
+        <dt>Evidence</dt>
+        <dd>
+          <Findings findings={findings} />
+        </dd>
+      </dl>
+    </article>
+  )
+}

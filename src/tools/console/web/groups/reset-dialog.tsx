@@ -1,0 +1,145 @@
+import { useState } from 'preact/hooks'
+import { parseInteger, parsePartitions } from '../../../../util/input-values.js'
+import type { GroupDetail } from '../../../diagnostics/diagnosis/evidence/group-detail.js'
+import { parseTime } from '../../../record-io/values/position-text.js'
+import type { ResetPlan, ResetStep } from '../../groups/reset.js'
+import { type ApiError, post, postQuery, useQuestion } from '../api.js'
+import { Dialog } from '../components/dialog.js'
+import { Form, Select, TextField } from '../components/form.js'
+import { formatTimestamp, formatZone } from '../components/format.js'
+
+import { Warnings } from '../topics/warnings.js'
+
+const TARGETS = [
+  ['earliest', 'Earliest offset'],
+  ['latest', 'Latest offset'],
+  ['offset', 'Specific offset'],
+  ['time', 'Timestamp'],
+] as const
+type Target = (typeof TARGETS)[number][0]
+
+interface ResetDialogProps {
+  readonly group: GroupDetail
+  readonly topics: readonly string[]
+  readonly onClose: () => void
+  readonly onDone: () => void
+}
+
+/** Resets a group's offsets in two steps: preview, then apply. */
+export function ResetDialog({ group, topics, onClose, onDone }: ResetDialogProps) {
+  const { groupId, members } = group
+  const [topic, setTopic] = useState(topics[0] ?? '')
+  const [partitions, setPartitions] = useState('')
+  const [to, setTo] = useState<Target>('earliest')
+  const [offset, setOffset] = useState('0')
+  const [time, setTime] = useState('')
+  const [preview, setPreview] = useState<{ question: object; plan: ResetPlan }>()
+  const question = useQuestion([topic, partitions, to, offset, time])
+  const plan = preview?.question === question ? preview.plan : undefined
+  const steps = plan?.steps
+  const path = `api/groups/${encodeURIComponent(groupId)}`
+  const submit = async () => {
+    if (plan === undefined) {
+      const body = planRequest({ topic, partitions, to, offset, time })
+      setPreview({ question, plan: await postQuery<ResetPlan>(`${path}/plan`, body) })
+      return
+    }
+    const changes = plan.steps.map(({ partition, from, to }) => ({ partition, from, to }))
+    await post(`${path}/reset`, { ...plan, steps: changes }).catch((error: ApiError) => {
+      if (error.code === 'TARGET_CHANGED') setPreview(undefined)
+      throw error
+    })
+    onDone()
+  }
+  return (
+    <Dialog title={`Reset offsets of ${groupId}`} onClose={onClose}>
+      <Form
+        action={steps === undefined ? 'Preview changes' : 'Reset offsets'}
+        dangerous={steps !== undefined}
+        onSubmit={submit}
+      >
+        {members.length > 0 && (
+          <p>
+            Offsets can be reset only while the group has no members. Stop these clients first:{' '}
+            {members.map(({ clientId }) => clientId).join(', ')}.
+          </p>
+        )}
+        <TextField label="Topic" value={topic} onValue={setTopic} suggestions={topics} required />
+        <TextField
+          label="Partitions"
+          placeholder="all, or a list such as 0, 2 or 0-2"
+          value={partitions}
+          onValue={setPartitions}
+        />
+        <Select label="Reset to" value={to} onValue={setTo} options={TARGETS} />
+        {to === 'offset' && <Offset value={offset} onValue={setOffset} />}
+        {to === 'time' && <Time value={time} onValue={setTime} />}
+        {steps && <Steps steps={steps} />}
+        <Warnings warnings={steps?.flatMap(({ warning }) => warning ?? []) ?? []} />
+      </Form>
+    </Dialog>
+  )
+}
+
+/** @throws TypeError */
+const planRequest = (form: Record<'topic' | 'partitions' | 'to' | 'offset' | 'time', string>) => ({
+  topic: form.topic.trim(),
+  to: form.to,
+  ...(form.partitions.trim() !== '' && {
+    partitions: parsePartitions('Partitions', form.partitions),
+  }),
+  ...(form.to === 'offset' && { offset: parseInteger('Offset', form.offset) }),
+  ...(form.to === 'time' && { timestampMs: parseTime('Time', form.time, Date.now()) }),
+})
+
+interface TargetFieldProps {
+  readonly value: string
+  readonly onValue: (value: string) => void
+}
+
+const Offset = (props: TargetFieldProps) => (
+  <TextField
+    {...props}
+    label="Offset"
+    help="An offset that is out of range is adjusted to the earliest or latest offset."
+    required
+  />
+)
+
+function localZone(): string {
+  const zone = formatZone(Date.now())
+  return zone === 'Z' ? 'UTC' : `UTC${zone}`
+}
+
+const Time = (props: TargetFieldProps) => (
+  <TextField
+    {...props}
+    label="Time"
+    placeholder="1h ago, 15:14:30 or 2026-01-31 14:30"
+    help={`Resets to the first record at or after this time. A time without a zone is local, currently ${localZone()}.`}
+    required
+  />
+)
+
+const Steps = ({ steps }: { steps: readonly ResetStep[] }) => (
+  <table class="steps">
+    <thead>
+      <tr>
+        <th>Partition</th>
+        <th>Current offset</th>
+        <th>New offset</th>
+        <th>Next record</th>
+      </tr>
+    </thead>
+    <tbody>
+      {steps.map(({ topic, partition, from, to, timestampMs }) => (
+        <tr key={partition}>
+          <td>{`${topic}-${partition}`}</td>
+          <td>{from === null ? 'none' : from}</td>
+          <td>{to}</td>
+          <td>{timestampMs === null ? 'none' : formatTimestamp(timestampMs)}</td>
+        </tr>
+      ))}
+    </tbody>
+  </table>
+)

@@ -1,0 +1,112 @@
+import { useState } from 'preact/hooks'
+import type { TimeRange } from '../../../cluster-client/consumer/time-range.js'
+import type { ResendPreview, ResendResult } from '../../topics/resend.js'
+import { post, postQuery, useQuery } from '../api.js'
+import { Dialog } from '../components/dialog.js'
+import { ErrorAlert } from '../components/display.js'
+import { Form, TextField } from '../components/form.js'
+import { formatCount } from '../components/format.js'
+import { linkTo } from '../location.js'
+import { ResumeField } from './resume-field.js'
+import { lateWarnings, TimeRangeNote } from './time-range.js'
+import { mayBeWritten, pathOf } from './use-messages.js'
+import { Warnings } from './warnings.js'
+
+type Preview = ResendPreview & { readonly topicId: string }
+
+interface ResendProps {
+  readonly topic: string
+  /** The fields of the request that select the records. */
+  readonly selection: { readonly times?: TimeRange; readonly [field: string]: unknown }
+  readonly onClose: () => void
+}
+
+/** Counts the selected records, and produces them again after a confirmation. */
+export function Resend(props: ResendProps) {
+  const { topic, onClose } = props
+  // A debounced filter can still change after the dialog has opened.
+  const [selection] = useState(props.selection)
+  const { value: preview, error } = useQuery(
+    (signal) => postQuery<Preview>(`${pathOf(topic)}/resend`, selection, { signal }),
+    [],
+  )
+  return (
+    <Dialog title={`Resend from ${topic}`} onClose={onClose}>
+      {error && <ErrorAlert error={error} />}
+      {!preview && !error && <p role="status">Counting records…</p>}
+      {preview && <Confirmation {...props} selection={selection} preview={preview} />}
+    </Dialog>
+  )
+}
+
+function Confirmation(props: ResendProps & { readonly preview: Preview }) {
+  const { topic, selection, preview, onClose } = props
+  const { count, uncommitted, origins, until, topicId } = preview
+  const allHaveOrigins = origins.reduce((sum, each) => sum + each.count, 0) === count
+  const [to, setTo] = useState(allHaveOrigins && origins.length === 1 ? origins[0]!.topic : '')
+  const [{ resent, warnings }, setResult] = useState<ResendResult>({ warnings: [] })
+  const [resume, setResume] = useState('')
+  const ignoreWarnings = warnings.length > 0
+  const send = async () => {
+    const confirm = {
+      count,
+      to: to.trim() || undefined,
+      resume: resume || undefined,
+      ignoreWarnings,
+    }
+    const body = { ...selection, until, topicId, confirm }
+    const ifLost = mayBeWritten(confirm.to ?? 'their original topics')
+    setResult(await post<ResendResult>(`${pathOf(topic)}/resend`, body, { ifLost }))
+  }
+  if (resent) {
+    return (
+      <Form action="Done" onSubmit={onClose}>
+        {resent.map((each) => (
+          <div role="status" key={each.topic}>
+            Resent {formatCount(each.count, 'record')} to{' '}
+            <a href={linkTo(['topics', each.topic])}>{each.topic}</a>.
+          </div>
+        ))}
+      </Form>
+    )
+  }
+  const action = `Resend ${resume ? 'the rest' : formatCount(count, 'record')}${ignoreWarnings ? ' anyway' : ''}`
+  return (
+    <Form action={action} disabled={count === 0} onSubmit={send}>
+      <TextField
+        label="Target topic"
+        value={to}
+        required={!allHaveOrigins}
+        placeholder={allHaveOrigins ? "Each record's original topic" : ''}
+        suggestions={origins.map((each) => each.topic)}
+        help={describeOrigins(preview)}
+        onValue={(value) => {
+          setTo(value)
+          setResult({ warnings: [] })
+        }}
+      />
+      <div>
+        Keys, values and headers are unchanged, and timestamps are new. The key selects the
+        partition, as in the Java client. The records also remain in {topic}.
+      </div>
+      <TimeRangeNote times={selection.times} />
+      {uncommitted > 0 && (
+        <div>This omits {formatCount(uncommitted, 'record')} of open or aborted transactions.</div>
+      )}
+      <Warnings warnings={[...lateWarnings(preview.late), ...preview.warnings]} />
+      <ResumeField value={resume} onValue={setResume} />
+      <Warnings warnings={warnings} />
+    </Form>
+  )
+}
+
+function describeOrigins({ origins, count }: ResendPreview): string {
+  if (origins.length === 0) return 'No header names an original topic.'
+  const list = origins.map((each) => `${each.topic} (${formatCount(each.count, 'record')})`)
+  const missing = count - origins.reduce((sum, each) => sum + each.count, 0)
+  const advice =
+    missing > 0
+      ? ` It is missing in ${formatCount(missing, 'record')}: enter a target, or narrow the filter.`
+      : ''
+  return `Original topic in the headers: ${list.join(', ')}.${advice}`
+}

@@ -1,0 +1,148 @@
+import { parseOptionalInteger } from '../../../../util/input-values.js'
+import type { DisplayBytes } from '../../../record-io/display/display-bytes.js'
+import { ApiError, postQuery } from '../api.js'
+import { Select, TextField } from '../components/form.js'
+
+/** A key, value or header value in the produce form. */
+export interface Typed {
+  /** `schema` is JSON that is serialized with a registered schema. */
+  readonly kind: DisplayBytes['kind'] | 'schema'
+  readonly text: string
+  readonly subject?: string
+  /** Empty for the latest version. */
+  readonly version?: string
+  /** The Protobuf message type; empty for the first one. */
+  readonly message?: string
+  /** The stored bytes of a decoded value, until the user edits it. */
+  readonly original?: Typed | undefined
+}
+
+const FORMS = [
+  ['text', 'Text'],
+  ['json', 'JSON'],
+  ['bytes', 'Base64'],
+  ['none', 'null'],
+] as const
+
+/** Prepares a stored key or value for editing, as JSON if it was decoded with a schema. */
+export function typedOf({ kind, text, decoded }: DisplayBytes): Typed {
+  if (decoded === undefined || !('json' in decoded)) return { kind, text }
+  const { subject, version } = decoded.schema
+  const choice = { subject, version: String(version), message: decoded.message ?? '' }
+  return { kind: 'schema', text: decoded.json, ...choice, original: { kind, text } }
+}
+
+interface Subjects {
+  readonly names: readonly string[]
+  /** The subject that clients use for this part of the topic's records. */
+  readonly usual: string
+}
+
+interface TypedFieldProps {
+  readonly label: string
+  readonly typed: Typed
+  readonly lines?: number
+  /** Enables the Schema format. */
+  readonly subjects?: Subjects
+  readonly onTyped: (typed: Typed) => void
+}
+
+/** A text input with a format selector. */
+export function TypedField({ label, typed, lines = 1, subjects, onTyped }: TypedFieldProps) {
+  const {
+    kind,
+    text,
+    subject = subjects?.usual ?? '',
+    version = '',
+    message = '',
+    original,
+  } = typed
+  const edit = (change: Partial<Typed>) =>
+    onTyped({ ...typed, subject, original: undefined, ...change })
+  const field = (title: string, name: keyof Typed) => ({
+    label: `${label} ${title}`,
+    onValue: (value: string) => edit({ [name]: value }),
+  })
+  return (
+    <>
+      <div class="typed">
+        <TextField
+          label={label}
+          lines={lines}
+          value={kind === 'none' ? '' : text}
+          placeholder={kind === 'none' ? 'null' : kind === 'schema' ? 'JSON' : ''}
+          onValue={(text) => edit({ kind: kind === 'none' ? 'text' : kind, text })}
+        />
+        <Select<Typed['kind']>
+          label={`${label} format`}
+          hideLabel
+          value={kind}
+          onValue={(kind) => edit(kind === original?.kind ? original : { kind })}
+          options={subjects ? [...FORMS, ['schema', 'Schema']] : FORMS}
+        />
+      </div>
+      {kind === 'schema' && subjects && (
+        <div class="schema-choice">
+          <TextField
+            {...field('subject', 'subject')}
+            required
+            value={subject}
+            suggestions={subjects.names}
+          />
+          <TextField {...field('schema version', 'version')} placeholder="latest" value={version} />
+          <TextField
+            {...field('message type', 'message')}
+            placeholder="Protobuf only"
+            value={message}
+          />
+        </div>
+      )}
+    </>
+  )
+}
+
+export const needsSerializing = ({ kind, original }: Typed): boolean =>
+  kind === 'schema' && original === undefined
+
+type Payload = string | null | { readonly base64: string }
+
+/** Converts form input to the server's format. @throws TypeError, ApiError */
+export async function toPayload(
+  what: string,
+  typed: Typed,
+  onWarning: (message: string) => void,
+): Promise<Payload> {
+  const { kind, text } = typed.original ?? typed
+  if (kind === 'none') return null
+  if (kind === 'bytes') return { base64: text }
+  if (kind === 'schema') return serialize(what, typed, onWarning)
+  if (kind === 'json') {
+    try {
+      JSON.parse(text)
+    } catch (error) {
+      throw new TypeError(`The ${what} is not valid JSON: ${(error as Error).message}`)
+    }
+  }
+  return text
+}
+
+async function serialize(
+  what: string,
+  typed: Typed,
+  onWarning: (message: string) => void,
+): Promise<Payload> {
+  const { text: json, subject = '' } = typed
+  const version = parseOptionalInteger('Schema version', typed.version ?? '', { min: 1 })
+  const body = { json, version, message: typed.message?.trim() || undefined }
+  try {
+    const { base64, warnings = [] } = await postQuery<{
+      base64: string
+      warnings?: readonly string[]
+    }>(`api/schemas/${encodeURIComponent(subject.trim())}/serialize`, body)
+    for (const warning of warnings) onWarning(`Warning for the ${what}: ${warning}`)
+    return { base64 }
+  } catch (error) {
+    if (!(error instanceof ApiError)) throw error
+    throw new ApiError(error.code, `Cannot serialize the ${what}: ${error.message}`, error.status)
+  }
+}

@@ -1,0 +1,42 @@
+import { addressText } from '../../../../env/net/address-text.js'
+import { ApiKey } from '../../../../protocol/api-keys.js'
+import { listed } from '../../../../util/format.js'
+import { groupBy } from '../../../../util/group-by.js'
+import type { ConnectionHistory } from '../../history/connection-history.js'
+import { ago, type Evidence, PROBLEM_MS } from '../evidence/evidence.js'
+import { COMMAND_CLIENT_ID, clientName } from '../evidence/history-view.js'
+import { ADVERTISED_CONTROLLER } from '../rules/cluster.js'
+import { about, CLUSTER, clientSubject, finding, type SubjectFinding } from '../rules/finding.js'
+import { isDefaultClientId } from './recent-clients.js'
+
+/** Finds the clients on a controller listener, except admin clients, which start with DescribeCluster. */
+export function* controllerClients(evidence: Evidence): Iterable<SubjectFinding> {
+  const { history, metadata, nowMs } = evidence
+  // A health check only opens a connection.
+  const hasRequested = (each: ConnectionHistory): boolean =>
+    each.lastApiKey >= 0 ||
+    history.failures.some(
+      ({ connection, refusal }) => connection === each && refusal === 'unsupported-version',
+    )
+  for (const [name, own] of groupBy(history.connections, clientName)) {
+    const attempts = own.filter((each) => each.controllerPort !== undefined && hasRequested(each))
+    const last = attempts.toSorted((a, b) => a.openedMs - b.openedMs).at(-1)
+    if (last === undefined || nowMs - (last.closedMs ?? nowMs) > PROBLEM_MS) continue
+    if (attempts.some(({ succeededMs }) => succeededMs[ApiKey.DescribeCluster])) continue
+    const text = `Client ${name} connected to the controller port ${last.controllerPort} (${ago(evidence, last.openedMs)}).`
+    const advertised = `The brokers advertise ${listed(metadata.brokers.map(addressText))}.`
+    if (metadata.brokers.some(({ port }) => port === last.controllerPort)) {
+      const found = finding('unreachable-broker', `${text} ${advertised}`)
+      yield { ...about(CLUSTER, found), advice: ADVERTISED_CONTROLLER }
+    } else if (name !== COMMAND_CLIENT_ID && !own.some((each) => hasFoundBroker(each, last))) {
+      yield about(clientSubject(name), finding('controller-listener', `${text} ${advertised}`))
+    }
+  }
+}
+
+/** A default client id can be another application's, unless the failed client has disconnected. */
+function hasFoundBroker(other: ConnectionHistory, failed: ConnectionHistory): boolean {
+  if (other.succeededMs[ApiKey.Metadata] === undefined) return false
+  if (isDefaultClientId(failed.clientId)) return other.openedMs > (failed.closedMs ?? Infinity)
+  return (other.closedMs ?? Infinity) > failed.openedMs
+}

@@ -1,0 +1,153 @@
+import { WorkBudget } from '../../../../env/time/scheduler.js'
+import { counted } from '../../../../util/format.js'
+import { describeClients, MAX_CLIENTS } from '../activity/activity.js'
+import { activityContext } from '../activity/context.js'
+import { hintsFor } from '../activity/hints.js'
+import type { Checked, ClientActivity, Hint } from '../activity/model.js'
+import { consumerNotes } from '../activity/notes.js'
+import { blockingTransactions } from '../checks/blocking-transactions.js'
+import { capturedRequests } from '../checks/captured-requests.js'
+import { manyConnections, misspelledTopics, offlinePartitions } from '../checks/cluster.js'
+import { controllerClients } from '../checks/controller-listener.js'
+import { abandonedBatches, exceededPollIntervals, exitedConsumers } from '../checks/departures.js'
+import { failedRequests, type ListedFailure, listFailures } from '../checks/failed-requests.js'
+import {
+  expiredSessions,
+  formerlyUnownedTopics,
+  groupStates,
+  repeatedJoins,
+  unownedPartitions,
+} from '../checks/groups.js'
+import { growingLags } from '../checks/growing-lag.js'
+import { consumerLoops, retriedRecords } from '../checks/loops.js'
+import { discardedWrites, unrepeatedWrites } from '../checks/lost-writes.js'
+import { unlessProcessing } from '../checks/processing.js'
+import { timedOutTransactions, timestampsInSeconds } from '../checks/producers.js'
+import { idleMembers, skippedRecords } from '../checks/progress.js'
+import { failedRegistryRequests, listRegistryFailures } from '../checks/registry.js'
+import { downBrokers, partitionsBelowMinIsr } from '../checks/replication.js'
+import { shortCommits } from '../checks/short-commits.js'
+import { type Evidence, MAX_GROUPS } from '../evidence/evidence.js'
+import type { Finding, SubjectFinding } from '../rules/finding.js'
+import { isProblem, listProblems, type Problem } from './problems.js'
+
+/** Number of groups, topics, partitions and connections that the checks visit between two yields. */
+const ITEMS_PER_SLICE = 200
+
+/** Finds the instances of one or more rules. */
+type Check = (evidence: Evidence) => Iterable<SubjectFinding> | AsyncIterable<SubjectFinding>
+
+/** A check finds nothing if its evidence is unavailable. The order is that of a problem's evidence. */
+const CHECKS: readonly Check[] = [
+  offlinePartitions,
+  downBrokers,
+  partitionsBelowMinIsr,
+  blockingTransactions,
+  timedOutTransactions,
+  timestampsInSeconds,
+  discardedWrites,
+  unrepeatedWrites,
+  repeatedJoins,
+  expiredSessions,
+  groupStates,
+  unownedPartitions,
+  formerlyUnownedTopics,
+  misspelledTopics,
+  exceededPollIntervals,
+  consumerLoops,
+  retriedRecords,
+  abandonedBatches,
+  exitedConsumers,
+  shortCommits,
+  skippedRecords,
+  growingLags,
+  idleMembers,
+  controllerClients,
+  failedRequests,
+  failedRegistryRequests,
+  capturedRequests,
+  manyConnections,
+]
+
+export interface Diagnosis {
+  /** Most severe first. */
+  readonly problems: readonly Problem[]
+  /** States that may be intended, the most likely faults first. */
+  readonly notes: readonly Problem[]
+  /** Newest first. It includes failures that are not problems. */
+  readonly recentFailures: readonly ListedFailure[]
+  /** Sentences that state which problems can be missing. */
+  readonly limitations: readonly string[]
+  /** The recent clients, those without records first. */
+  readonly activity: readonly ClientActivity[]
+  /** Sentences about absent clients and unread topics, with the causes that the broker cannot see. */
+  readonly hints: readonly Hint[]
+  /** Null if unknown. */
+  readonly checked: Checked | null
+}
+
+export const EMPTY_DIAGNOSIS: Diagnosis = {
+  problems: [],
+  notes: [],
+  recentFailures: [],
+  limitations: [],
+  activity: [],
+  hints: [],
+  checked: null,
+}
+
+/** @param others the findings of checks that read records or the journal, which a caller can cache */
+export async function diagnose(
+  evidence: Evidence,
+  others: readonly SubjectFinding[] = [],
+): Promise<Diagnosis> {
+  const findings: SubjectFinding[] = []
+  // On a busy event loop, each yield is slow, so a small diagnosis avoids them.
+  const work = new WorkBudget(ITEMS_PER_SLICE)
+  const { groups, topics, consumed, history } = evidence
+  const size = groups.length + topics.size + consumed.length + history.connections.length
+  for (const check of CHECKS) {
+    for await (const each of check(evidence)) findings.push(unlessProcessing(each, evidence))
+    await work.spend(size)
+  }
+  const recentFailures = [...listFailures(evidence), ...listRegistryFailures(evidence)].sort(
+    (a, b) => a.ageMs - b.ageMs,
+  )
+  const context = await activityContext(evidence)
+  const activity = await describeClients(context)
+  const all = listProblems([...findings, ...(await consumerNotes(context)), ...others], evidence)
+  const truncation =
+    activity.length === MAX_CLIENTS ? [`Only the newest ${MAX_CLIENTS} clients are listed.`] : []
+  return {
+    problems: all.filter(isProblem),
+    notes: all.filter((each) => !isProblem(each)),
+    recentFailures,
+    limitations: [...limitationsOf(evidence), ...truncation],
+    activity,
+    hints: hintsFor(activity, context),
+    checked: {
+      brokers: evidence.metadata.brokers.length,
+      topics: evidence.topics.size,
+      groups: evidence.groups.length,
+    },
+  }
+}
+
+function limitationsOf({ omittedGroups, isCoordinatorMissing }: Evidence): readonly string[] {
+  const all: string[] = []
+  if (isCoordinatorMissing)
+    all.push('A group coordinator is unavailable, so groups may be missing.')
+  if (omittedGroups.length > 0) {
+    all.push(
+      `Only the ${MAX_GROUPS} most recently active of ${counted(MAX_GROUPS + omittedGroups.length, 'group')} are checked.`,
+    )
+  }
+  return all
+}
+
+export const affecting = (groupId: string, all: readonly Problem[]): readonly Problem[] =>
+  all.filter(({ groups }) => groups.includes(groupId))
+
+/** Returns the evidence of the problems and notes that affect a group, most severe first. */
+export const findingsOf = ({ problems, notes }: Diagnosis, groupId: string): readonly Finding[] =>
+  affecting(groupId, [...problems, ...notes]).flatMap(({ findings }) => findings)

@@ -1,0 +1,378 @@
+import type { Clocks } from '../../../../env/time/clock.js'
+import { withTimeout } from '../../../../env/time/clock.js'
+import { nearestName } from '../../../../metadata/config/nearest-name.js'
+import { partitionName } from '../../../../protocol/topic-partition.js'
+import { counted, formatDuration, listed } from '../../../../util/format.js'
+import { OPEN_STATES, transactionListing } from '../../../admin/inspect/transactions.js'
+import type { CaptureWindow } from '../../../capture/exchange.js'
+import { isBrokerClientId } from '../../../capture/inter-broker.js'
+import { isExpectedError } from '../../../capture/routine.js'
+import type { ClientHistory } from '../../history/client-history.js'
+import { hasError } from '../../history/failures.js'
+import type { ShareDeliveries } from '../../inspect/share-deliveries.js'
+import { transientCause } from '../../journal.js'
+import type { JournalEntry } from '../../journal-entry.js'
+import type { LocalBrokers } from '../../local-broker.js'
+import { mergeActivity } from '../activity/model.js'
+import { splitKeys } from '../checks/partitioners.js'
+import { describeWarning } from '../checks/warnings/client-warning.js'
+import { clientWarnings } from '../checks/warnings/client-warnings.js'
+import { gatherEvidence } from '../evidence/evidence.js'
+import { earlyRebalances, REBALANCE_DELAY } from '../evidence/first-rebalance.js'
+import type { GroupDetail } from '../evidence/group-detail.js'
+import { hasUnknownLag, knownLag, partitionLag } from '../evidence/group-lag.js'
+import { entriesOf, isInjected } from '../evidence/injected.js'
+import { localEvidence } from '../evidence/local-group-state.js'
+import { haveSameNumbers } from '../evidence/spelling.js'
+import type { TopicReads } from '../evidence/topic-reads.js'
+import { countRecords, topicStates } from '../evidence/topic-state.js'
+import { affecting, diagnose, findingsOf } from './diagnose.js'
+import { awaitedMembers, evictedByClock, olderMembers } from './member-notes.js'
+import type { Observation } from './monitor.js'
+import { subjectText } from './problems.js'
+
+/** Maximum number of lines per section, and of characters per line. */
+const MAX_LINES = 10
+const MAX_LINE_LENGTH = 600
+/** A paused or isolated broker never responds, and must not delay the test run for long. */
+const SECTION_TIMEOUT_MS = 10_000
+/** Shorter stalls of the event loop also occur on a busy machine. */
+const LONG_STALL_MS = 3000
+
+/** The brokers, and the events of one test. */
+export interface ReportSource {
+  /** Throws if the brokers are stopped or have failed. */
+  readonly running: () => LocalBrokers
+  readonly deliveries: ShareDeliveries
+  readonly clocks: Clocks
+  /** Oldest first. */
+  readonly requests: readonly JournalEntry[]
+  readonly capture: CaptureWindow
+  readonly histories: readonly ClientHistory[]
+  /** The start of the test, on the monotonic pacing clock. */
+  readonly sinceMs: number
+  readonly reads: Pick<TopicReads, 'has'>
+  /** A description of each fault that never fired. */
+  readonly unfiredFaults: readonly string[]
+  /** A description of each stopped, paused or isolated node and each degraded link. */
+  readonly outages: readonly string[]
+  /** Describes the test's records that a group has skipped. */
+  readonly skipped: (groupId: string) => Promise<readonly string[]>
+  /** Returns the topics that clients wrote after the application was idle. */
+  readonly lateTopics: () => readonly string[]
+  /** Describes unread input, and work that outlasted its test. */
+  readonly testWarnings: () => Promise<readonly string[]>
+  /** A description of a test that ran at the same time. */
+  readonly overlap: string | undefined
+  /** The longest time for which the event loop was blocked. */
+  readonly longestStallMs: number
+  /** Whether a member was connected before the test began. */
+  readonly predatesTest: (memberId: string) => boolean
+}
+
+export interface ReportSection {
+  /** A stable name for programs. */
+  readonly id: string
+  readonly title: string
+  readonly lines: readonly string[]
+}
+
+export interface TestReport {
+  /** The sections that have lines, formatted for a terminal. */
+  readonly text: string
+  readonly sections: readonly ReportSection[]
+}
+
+interface SectionSource extends ReportSource {
+  /** Runs the diagnosis once for all sections. */
+  readonly observation: () => Promise<Observation>
+}
+
+interface SectionDefinition extends Omit<ReportSection, 'lines'> {
+  /** Returns one line for each item, the most relevant first. */
+  readonly linesOf: (source: SectionSource) => readonly string[] | Promise<readonly string[]>
+}
+
+/** The sections in their printed order. The kits print whatever is listed here. */
+const SECTIONS: readonly SectionDefinition[] = [
+  { id: 'errors', title: 'Error responses, latest first', linesOf: errorResponses },
+  { id: 'groups', title: 'Groups', linesOf: groups },
+  { id: 'transactions', title: 'Open transactions', linesOf: openTransactions },
+  { id: 'unreadTopics', title: 'Topics written but never read', linesOf: unreadTopics },
+  { id: 'warnings', title: 'Risky client behaviour', linesOf: warnings },
+  { id: 'unfiredFaults', title: 'Faults that never fired', linesOf: (each) => each.unfiredFaults },
+  { id: 'outages', title: 'Brokers and network', linesOf: outages },
+  {
+    id: 'transient',
+    title: 'Transient states (strict profile), latest first',
+    linesOf: transientStates,
+  },
+  {
+    id: 'overlap',
+    title: 'Concurrent tests',
+    linesOf: ({ overlap }) => (overlap ? [overlap] : []),
+  },
+  {
+    id: 'lateTopics',
+    title: 'Topics written after the last idle wait (see settleMs)',
+    linesOf: (each) => each.lateTopics(),
+  },
+  { id: 'testWarnings', title: 'Test warnings', linesOf: (each) => each.testWarnings() },
+  {
+    id: 'rejectedWrites',
+    title: 'Rejected writes that were not repeated',
+    linesOf: rejectedWrites,
+  },
+  { id: 'problems', title: 'Problems and remedies', linesOf: problems },
+  { id: 'clients', title: 'Clients', linesOf: clients },
+]
+
+const NOTHING =
+  'No error responses, groups, open transactions, unread topics or faults that never fired.'
+
+/** Explains a failed test. A section that cannot be built reports the reason instead. */
+export async function testReport(source: ReportSource): Promise<TestReport> {
+  let pending: Promise<Observation> | undefined
+  const observation = (): Promise<Observation> => {
+    pending ??= observe(source)
+    return pending
+  }
+  const sections = await Promise.all(
+    SECTIONS.map((each) => buildSection(each, { ...source, observation })),
+  )
+  const printed = sections
+    .filter(({ lines }) => lines.length > 0)
+    .flatMap(({ title, lines }) => [`${title}:`, ...lines.map((line) => `  ${line}`)])
+  return { text: printed.join('\n') || NOTHING, sections }
+}
+
+async function buildSection(
+  { id, title, linesOf }: SectionDefinition,
+  source: SectionSource,
+): Promise<ReportSection> {
+  try {
+    const all = await withTimeout(source.clocks.pacing, SECTION_TIMEOUT_MS, linesOf(source), () => {
+      throw new Error(`The brokers did not respond within ${SECTION_TIMEOUT_MS} ms`)
+    })
+    const more = all.length > MAX_LINES ? [`and ${all.length - MAX_LINES} more`] : []
+    return { id, title, lines: [...all.slice(0, MAX_LINES).map(printable), ...more] }
+  } catch (error) {
+    return { id, title, lines: [printable(`Unavailable: ${(error as Error).message}`)] }
+  }
+}
+
+/** Clients choose their ids, which may contain line breaks or terminal escape sequences. */
+function printable(line: string): string {
+  const short = line.length > MAX_LINE_LENGTH ? `${line.slice(0, MAX_LINE_LENGTH)}…` : line
+  return short.replace(/\p{Cc}/gu, (c) => `\\x${c.charCodeAt(0).toString(16).padStart(2, '0')}`)
+}
+
+function errorResponses({ requests }: ReportSource): readonly string[] {
+  const lines: string[] = []
+  for (const entry of requests.toReversed()) {
+    const { api, clientId, errors, outcome, faults } = entry
+    const isInjected = faults.length > 0
+    if (!isInjected && transientCause(entry) !== undefined) continue
+    const unusual = errors.filter((each) => isInjected || !isExpectedError(api, each))
+    const result = outcome === 'disconnected' ? 'connection closed' : unusual.join(', ')
+    if (result === '' || (isBrokerClientId(clientId) && !isInjected)) continue
+    lines.push(
+      `${describeRequest(entry, subjectOf(entry, succeededTopics(entry)))}: ${result}${isInjected ? ' (injected)' : ''}`,
+    )
+  }
+  return withCounts(lines)
+}
+
+function transientStates({ requests }: ReportSource): readonly string[] {
+  const lines = requests.toReversed().flatMap((entry) => {
+    const cause = transientCause(entry)
+    if (cause === undefined || entry.outcome !== 'answered') return []
+    const subject = cause.topics.size > 0 ? ` for ${listed([...cause.topics])}` : subjectOf(entry)
+    return `${describeRequest(entry, subject)}: ${entry.errors.join(', ') || 'stale response'} (${cause.text})`
+  })
+  return withCounts(lines)
+}
+
+const describeRequest = (entry: JournalEntry, subject: string): string =>
+  `${entry.api}${entry.clientId ? ` from ${entry.clientId}` : ''}${subject}`
+
+/** Merges identical lines. */
+function withCounts(lines: readonly string[]): readonly string[] {
+  const counts = new Map<string, number>()
+  for (const line of lines) counts.set(line, (counts.get(line) ?? 0) + 1)
+  return [...counts].map(([line, count]) => (count === 1 ? line : `${line}, ${count} times`))
+}
+
+/** Returns the topics that have no error in a response in which others have one. */
+function succeededTopics({ response = {} }: JournalEntry): readonly string[] {
+  const { errorCode, topics, responses = topics } = response
+  if (errorCode || !Array.isArray(responses) || !responses.some(hasError)) return []
+  return responses.filter((each) => !hasError(each)).map((each) => each.name || each.topic)
+}
+
+/** Names the group or the topics of a request, if it has them. */
+function subjectOf({ request }: JournalEntry, omitted: readonly string[] = []): string {
+  const { groupId, topics, topicData = topics } = request
+  if (typeof groupId === 'string') return ` for group ${groupId}`
+  const names = (Array.isArray(topicData) ? topicData : [])
+    .flatMap((each) => each?.name || each?.topic || [])
+    .filter((name) => !omitted.includes(name))
+  return names.length === 0 ? '' : ` for ${listed(names)}`
+}
+
+async function observe(source: ReportSource): Promise<Observation> {
+  const { deliveries, histories, capture, clocks, sinceMs, requests } = source
+  const brokers = source.running()
+  const evidence = await gatherEvidence({
+    ...localEvidence(brokers, deliveries, histories),
+    brokers,
+    capture,
+    sinceMs,
+    wallMs: clocks.logical.now(),
+    nowMs: clocks.pacing.monotonicMs(),
+    hasFault: (api, failure) => entriesOf(requests, api, failure).some(isInjected),
+  })
+  return { evidence, diagnosis: await diagnose(evidence, await splitKeys(evidence)) }
+}
+
+async function rejectedWrites({ observation }: SectionSource): Promise<readonly string[]> {
+  const { diagnosis } = await observation()
+  const notes = diagnosis.notes.filter(({ rule }) => rule === 'write-not-repeated')
+  const advice = notes.slice(0, 1).map(({ cause, remedy }) => `${cause} ${remedy}`)
+  return [...notes.flatMap(({ findings }) => findings.map(({ text }) => text)), ...advice]
+}
+
+/** Omits the problems that only repeat an error response. A group's line has the evidence about it. */
+async function problems({ observation }: SectionSource): Promise<readonly string[]> {
+  const { diagnosis } = await observation()
+  return diagnosis.problems
+    .filter(({ rule }) => rule !== 'failed-request')
+    .map(
+      (each) =>
+        `${each.title} (${subjectText(each)}). ${each.groups.length > 0 ? each.cause : each.findings[0]!.text} ${each.remedy}`,
+    )
+}
+
+/** Omits admin clients, and producers that sent no request during the test. */
+async function clients({ observation, sinceMs }: SectionSource): Promise<readonly string[]> {
+  const { diagnosis, evidence } = await observation()
+  const active = diagnosis.activity.filter(
+    ({ role, ageMs }) =>
+      role === 'consumer' || (role !== 'admin' && evidence.nowMs - ageMs >= sinceMs),
+  )
+  return mergeActivity(active).map(({ name, text, state }) => `${name} ${text} [${state}]`)
+}
+
+async function groups(source: SectionSource): Promise<readonly string[]> {
+  const running = source.running()
+  const { evidence, diagnosis } = await source.observation()
+  const { isCoordinatorMissing, omittedGroups } = evidence
+  const details = evidence.groups.filter(
+    ({ state, groupId }) => state !== 'Dead' || affecting(groupId, diagnosis.problems).length > 0,
+  )
+  const textsOf = (group: GroupDetail): readonly string[] =>
+    findingsOf(diagnosis, group.groupId).flatMap(({ rule, text, exchange }) => {
+      const isUncaptured = rule === 'rebalancing' && exchange === undefined
+      return isUncaptured ? [text, ...awaitedMembers(group, source.requests)] : text
+    })
+  const lines = details
+    .map((group) => ({ group, findings: textsOf(group) }))
+    .sort((a, b) => b.findings.length - a.findings.length)
+    .map(({ group, findings }) => [summaryOf(group), ...findings].join(' '))
+  const notice = isCoordinatorMissing
+    ? ['A group coordinator is unavailable, so groups may be missing.']
+    : []
+  const hasDelay = running.services.config.current.get(REBALANCE_DELAY) > 0
+  const early = hasDelay ? [] : earlyRebalances(source.requests, source.predatesTest)
+  const older = details.flatMap((group) => olderMembers(group, source.predatesTest))
+  const skipped = await Promise.all(details.map(({ groupId }) => source.skipped(groupId)))
+  const evicted = evidence.isClockVirtual ? evictedByClock(running, source.sinceMs) : []
+  return [...notice, ...skipped.flat(), ...older, ...evicted, ...lines, ...early, ...omittedGroups]
+}
+
+function outages(source: ReportSource): readonly string[] {
+  if (source.longestStallMs < LONG_STALL_MS) return source.outages
+  const stall = `The event loop was blocked for ${formatDuration(source.longestStallMs)}. A broker in the test's process cannot respond during synchronous calls, such as execFileSync.`
+  return [stall, ...source.outages]
+}
+
+function summaryOf({ groupId, state, members, partitions }: GroupDetail): string {
+  const bound = partitions.some(hasUnknownLag) ? 'at least ' : ''
+  const isKnown = partitions.some((each) => partitionLag(each) !== null)
+  const lag = isKnown ? `lag ${bound}${knownLag(partitions)}` : 'lag unknown'
+  const isUncommitted = partitions.every((each) => each.committed === null && !each.isLagUnreported)
+  const topics = [...new Set(partitions.map(({ topic }) => topic))]
+  const where = topics.length === 0 ? '' : ` in ${listed(topics)}`
+  const uncommitted =
+    knownLag(partitions) > 0 ? `no committed offsets, ${lag}` : 'no committed offsets'
+  const progress = isUncommitted ? uncommitted : lag
+  return `${groupId}: ${state}, ${counted(members.length, 'member')}, ${progress}${where}.`
+}
+
+async function openTransactions({ running, clocks }: ReportSource): Promise<readonly string[]> {
+  const { items, gaps } = await transactionListing(running())
+  const notice =
+    gaps.length > 0
+      ? ['A transaction coordinator is unavailable, so transactions may be missing.']
+      : []
+  const open = items.filter(({ state }) => OPEN_STATES.has(state))
+  const lines = open.map(({ transactionalId, state, startedMs, partitions }) => {
+    const places = partitions.flatMap((each) =>
+      each.partitions.map((n) => partitionName({ topic: each.topic, partition: n })),
+    )
+    const age = formatDuration(Math.max(0, clocks.logical.now() - startedMs))
+    return `${transactionalId}: ${state} for ${age} in ${listed(places)}`
+  })
+  return [...notice, ...lines]
+}
+
+async function unreadTopics(source: ReportSource): Promise<readonly string[]> {
+  const running = source.running()
+  const topics = await topicStates(running)
+  const { topicsByName } = running.services.metadata
+  const counts = [...topics].map(([name, partitions]) => ({
+    name,
+    unknown: (topicsByName.get(name)?.partitions.size ?? 0) - partitions.length,
+    count: partitions.reduce((sum, each) => sum + each.highWatermark - each.logStartOffset, 0),
+  }))
+  const empty = counts
+    .filter(({ count, unknown }) => count === 0 && unknown === 0)
+    .map(({ name }) => name)
+  const lines = counts
+    .filter(({ name, count, unknown }) => {
+      const topic = topicsByName.get(name)
+      // The schema registry reads its topic in-process.
+      return (
+        (count > 0 || unknown > 0) &&
+        topic !== undefined &&
+        !source.reads.has(topic) &&
+        name !== '_schemas'
+      )
+    })
+    .map(async ({ name, count, unknown }, index) => {
+      const gap = `the offsets of ${counted(unknown, 'partition')} are unavailable`
+      if (count === 0) return `${name}: unknown, because ${gap}`
+      const rest = unknown > 0 ? ` counted, but ${gap}` : ''
+      const exact = index < MAX_LINES ? await countRecords(running, topics.get(name)!) : undefined
+      const similar =
+        index < MAX_LINES
+          ? nearestName(
+              name,
+              empty.filter((each) => haveSameNumbers(name, each)),
+            )
+          : undefined
+      const hint = similar === undefined ? '' : `. The similar topic ${similar} is empty.`
+      return `${name}: ${exact === undefined ? 'up to ' : ''}${counted(exact ?? count, 'record')}${rest}${hint}`
+    })
+  return Promise.all(lines)
+}
+
+async function warnings({
+  requests,
+  running,
+  observation,
+}: SectionSource): Promise<readonly string[]> {
+  const topicName = (id: string) => running().services.metadata.topicsById.get(id)?.name
+  const evidence = async () => (await observation()).evidence
+  return (await clientWarnings(requests, topicName, evidence)).map(describeWarning)
+}

@@ -1,0 +1,236 @@
+import { listed } from '../../../util/format.js'
+import type { LocalBrokers } from '../../diagnostics/local-broker.js'
+import { TestWarningsError } from '../checks/errors.js'
+import type { AdvertisedAddress } from '../nodes/advertised-address.js'
+import type { BrokerNode } from '../nodes/broker-node.js'
+import type { Instruments } from '../nodes/instruments.js'
+import { captureQuotas, type Quotas, restoreQuotas } from '../snapshot/restore-quotas.js'
+import { groupIdsOf } from '../snapshot/snapshot.js'
+import type { PartitionEnds } from '../snapshot/test-records.js'
+import type { Baseline, BrokerContent } from './broker-content.js'
+import type { ResetOptions, TestOptions } from './running-broker.js'
+import type { TestReporter } from './test-reporter.js'
+import type { TestWarnings, Warnings } from './test-warnings.js'
+
+export const RESET_MODES = ['all', 'keep-topics', 'none'] as const
+
+/** Maximum number of unfinished tests. Beyond it, the oldest is forgotten. */
+const MAX_SCOPES = 100
+
+const OVERLAP_REMEDY =
+  'Run the tests one at a time, or give each its own broker: startBroker() in Node, the fixture samsa_isolated in Python, Samsa.isolated() in Java or samsa.Isolated(t) in Go'
+
+/** Tests share a broker at the same time, and the reset of one conflicts with the other. */
+export class OverlappingTestsError extends Error {
+  constructor(cause: string) {
+    super(`Tests overlap on one broker: ${cause}. ${OVERLAP_REMEDY}`)
+  }
+}
+
+export interface TestScopesOptions {
+  readonly instruments: Instruments
+  readonly content: BrokerContent
+  readonly reporter: TestReporter
+  readonly warnings: TestWarnings
+  /** Returns warnings that have not been issued. */
+  readonly reset: (options: ResetOptions) => Promise<{ readonly warnings: Warnings }>
+  readonly nodes: readonly BrokerNode[]
+  readonly running: () => LocalBrokers
+  /** Heals the network, and ensures that the given nodes are running. */
+  readonly recover: (nodes: readonly BrokerNode[]) => Promise<void>
+}
+
+/** The state at the start of a test. */
+interface Scope {
+  readonly id: number
+  readonly name: string | undefined
+  readonly failOnWarnings: boolean | undefined
+  readonly ends: PartitionEnds
+  readonly groupIds: ReadonlySet<string>
+  /** The data of earlier open scopes that its reset deleted, by their id. */
+  readonly deleted: ReadonlyMap<number, string>
+  readonly reset: ResetOptions | undefined
+  readonly baseline: Baseline
+  readonly timeMs: number
+  readonly lastFaultId: number
+  readonly lastRequest: number
+  readonly runningNodes: readonly BrokerNode[]
+  readonly addresses: readonly AdvertisedAddress['fixed'][]
+  /** Undefined if no broker was running. */
+  readonly quotas: Quotas | undefined
+}
+
+interface ResetOutcome {
+  readonly deleted: Scope['deleted']
+  readonly warnings: Warnings
+}
+
+const NO_RESET: ResetOutcome = { deleted: new Map(), warnings: [] }
+
+/** Confines seeds, faults and changes to the clock to the test that made them. Scopes can be nested. */
+export class TestScopes {
+  readonly #scopes = new Map<number, Scope>()
+  #lastId = 0
+  #isResetting = false
+
+  constructor(private readonly options: TestScopesOptions) {}
+
+  /**
+   * Resets the broker and starts a test.
+   * @throws OverlappingTestsError, TestWarningsError
+   */
+  async begin(test: TestOptions): Promise<{ readonly id: number; readonly warnings: Warnings }> {
+    const { reset: mode = 'all', name, failOnWarnings } = test
+    const { instruments, content, reporter, nodes, running } = this.options
+    const reset = mode === 'none' ? undefined : { keepTopics: mode === 'keep-topics' }
+    const { deleted, warnings } = reset === undefined ? NO_RESET : await this.#reset(reset, name)
+    this.options.warnings.issue(warnings, failOnWarnings)
+    this.options.warnings.failsTest = failOnWarnings
+    if (reset === undefined) {
+      await content.deleteDiscardedTopics()
+      reporter.beginTest({ wasReset: false })
+    }
+    // The report's diagnosis reads the captured traffic.
+    instruments.recording.begin()
+    const runningNodes = nodes.filter(({ isRunning }) => isRunning)
+    const ends = runningNodes.length > 0 ? content.records.ends() : content.records.testStart
+    content.records.beginTest(ends)
+    for (const other of this.#scopes.values()) {
+      if (!areConcurrent(other.name, name)) continue
+      reporter.overlap = `${other.name} and ${name} ran at the same time, and shared records, groups and faults. ${OVERLAP_REMEDY}.`
+    }
+    instruments.checks.testStart = instruments.journal.lastNumber
+    this.#scopes.delete(++this.#lastId - MAX_SCOPES)
+    this.#scopes.set(this.#lastId, {
+      id: this.#lastId,
+      name,
+      failOnWarnings,
+      ends,
+      groupIds: new Set(this.#groupIds()),
+      deleted,
+      reset,
+      baseline: content.baseline,
+      timeMs: instruments.clocks.clock.now(),
+      lastFaultId: instruments.faults.lastId,
+      lastRequest: instruments.journal.lastNumber,
+      runningNodes,
+      addresses: nodes.map(({ address }) => address.fixed),
+      quotas: runningNodes.length > 0 ? captureQuotas(running()) : undefined,
+    })
+    return { id: this.#lastId, warnings }
+  }
+
+  async #reset(reset: ResetOptions, name: string | undefined): Promise<ResetOutcome> {
+    if (this.#isResetting) throw new OverlappingTestsError('two tests reset it at the same time')
+    this.#isResetting = true
+    try {
+      const deleted = new Map<number, string>()
+      for (const scope of this.#scopes.values()) {
+        const data = this.#dataAtRisk(scope, reset)
+        if (data === undefined) continue
+        if (areConcurrent(scope.name, name)) {
+          throw new OverlappingTestsError(
+            `the reset before ${name} would delete ${data} while ${scope.name} is running`,
+          )
+        }
+        deleted.set(scope.id, data)
+      }
+      // A concurrent test has just made this reset, and another one could delete a write in flight.
+      const isDone = [...this.#scopes.values()].some(
+        (each) => areConcurrent(each.name, name) && each.reset?.keepTopics === reset.keepTopics,
+      )
+      const { warnings } = isDone ? NO_RESET : await this.options.reset(reset)
+      return { deleted, warnings }
+    } finally {
+      this.#isResetting = false
+    }
+  }
+
+  /** Describes the data that was created during a scope, and that a reset would delete. */
+  #dataAtRisk(scope: Scope, { keepTopics }: ResetOptions): string | undefined {
+    if (!this.options.nodes.some(({ isRunning }) => isRunning)) return undefined
+    const { records, baseline } = this.options.content
+    const written = new Set(records.writtenSince(scope.ends).map(({ topic }) => topic))
+    if (written.size > 0) return `the records in ${listed([...written])}`
+    const { snapshot } = baseline
+    if (keepTopics || snapshot === undefined) return undefined
+    const seededTopics = new Set(snapshot.topics.map(({ name }) => name))
+    for (const [key, { topic }] of records.ends()) {
+      if (!scope.ends.has(key) && !seededTopics.has(topic)) return `topic ${topic}`
+    }
+    const seededGroups = groupIdsOf(snapshot)
+    const group = this.#groupIds().find(
+      (id) => !scope.groupIds.has(id) && !seededGroups.includes(id),
+    )
+    return group === undefined ? undefined : `group ${group}`
+  }
+
+  /** Reads the coordinators directly, because a paused or isolated broker may not respond. */
+  #groupIds(): readonly string[] {
+    return this.options.nodes
+      .filter(({ isRunning }) => isRunning)
+      .flatMap(({ running }) => [...running.services.groups.partitions.loaded()])
+      .flatMap(({ machine }) => machine.groups.listed().map(({ groupId }) => groupId))
+  }
+
+  /**
+   * Runs the checks of {@link end} without reverting anything, for a broker that is about to close.
+   * @throws TestWarningsError
+   */
+  async check(id: number): Promise<Warnings> {
+    const scope = this.#scopes.get(id)
+    if (scope === undefined) return []
+    const { instruments, warnings } = this.options
+    const found = await warnings.beforeEnd(scope.name)
+    const idle = instruments.faults.describeIdle(scope.lastFaultId)
+    // The error reports them, so closing must not log them again.
+    instruments.faults.forgetUnfired()
+    if (idle.length > 0) throw new TestWarningsError([...idle, ...found])
+    return warnings.issue(found, scope.failOnWarnings)
+  }
+
+  /**
+   * Reverts a test's seeds, faults and clock.
+   * @returns undefined if there is no such test
+   * @throws TestWarningsError afterwards
+   * @throws OverlappingTestsError afterwards, if a test that is still running has deleted its data
+   */
+  async end(id: number): Promise<Warnings | undefined> {
+    const scope = this.#scopes.get(id)
+    if (scope === undefined) return undefined
+    this.#scopes.delete(id)
+    const { instruments, content, nodes, running, recover, warnings } = this.options
+    if (instruments.onTestEnd) await instruments.onTestEnd()
+    const findConcurrent = (): readonly Scope[] =>
+      [...this.#scopes.values()].filter(
+        (other) => other.id > id || areConcurrent(other.name, scope.name),
+      )
+    // The records can be those of a concurrent test, which can also begin during the check.
+    const found = findConcurrent().length === 0 ? await warnings.beforeEnd(scope.name) : []
+    const concurrent = findConcurrent()
+    const idle = concurrent.length === 0 ? instruments.faults.describeIdle(scope.lastFaultId) : []
+    const remaining = [...this.#scopes.values()].at(-1)
+    instruments.checks.testStart = remaining?.lastRequest
+    warnings.failsTest = remaining?.failOnWarnings
+    content.records.endTest()
+    // The next seed makes a due reset, which would delete the data of a concurrent test.
+    content.revertTo(scope.baseline, concurrent.length === 0 ? scope.reset : undefined)
+    await instruments.clocks.rewindTo(scope.timeMs)
+    await instruments.faults.discardAfter(scope.lastFaultId)
+    for (const [i, { address }] of nodes.entries()) address.fixed = scope.addresses[i]
+    await recover(scope.runningNodes)
+    if (scope.quotas !== undefined) await restoreQuotas(running(), scope.quotas)
+    const culprit = concurrent.find(({ deleted }) => deleted.has(id))
+    if (culprit === undefined && idle.length > 0) throw new TestWarningsError([...idle, ...found])
+    if (culprit === undefined) return warnings.issue(found, scope.failOnWarnings)
+    throw new OverlappingTestsError(
+      `the reset before ${culprit.name ?? 'another test'} deleted ${culprit.deleted.get(id)} while ${scope.name ?? 'this test'} was running`,
+    )
+  }
+}
+
+/** Whether the names of two open scopes prove that neither is nested in the other. */
+function areConcurrent(one: string | undefined, other: string | undefined): boolean {
+  if (one === undefined || other === undefined) return false
+  return !`${one}/`.startsWith(`${other}/`) && !`${other}/`.startsWith(`${one}/`)
+}

@@ -1,0 +1,162 @@
+import type { Logger } from '../../../env/logger.js'
+import type { Clock } from '../../../env/time/clock.js'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
+import { Admin } from '../../admin/admin.js'
+import type { RecordQuery, RecordView } from '../../admin/views.js'
+import { unavailableError, waitForNewLeaders } from '../../diagnostics/inspect/leader-state.js'
+import { InspectedTopic } from '../../diagnostics/inspect/topics.js'
+import type { LocalBrokers } from '../../diagnostics/local-broker.js'
+import { checkRecord, objectAt, type RecordSeed } from '../../record-io/values/record-seed.js'
+import type { LazyRegistry } from '../../schema-registry/lazy-registry.js'
+import { unlessAbsent } from '../../schema-registry/registry-error.js'
+import { IncompleteResultError } from '../checks/incomplete-result-error.js'
+import { RECORD_QUERY, type UsageChecks } from '../checks/usage-checks.js'
+import { SeedLoader } from '../seed/seed-loader.js'
+import { SCHEMAS_TOPIC } from '../snapshot/shift-offsets.js'
+import { withNumericTimes } from './query-times.js'
+import type { TestedTopic, TopicSchemas } from './running-broker.js'
+
+/** Limit on the records of a query without `max`, so that they fit in the heap. */
+const MAX_RECORDS = 1_000_000
+
+export interface TestTopicOptions {
+  readonly instruments: {
+    readonly checks: UsageChecks
+    readonly schemas: LazyRegistry
+    readonly logger: Logger
+  }
+  /** The caller's schemas, which override those of the seeds. */
+  readonly schemas: TopicSchemas
+  /** Resolves when the seeds in progress have ended. They may specify the topic's partitions and schemas. */
+  readonly earlierSeeds: () => Promise<void>
+  readonly onProduce: () => void
+  readonly onRead: () => void
+  readonly seededSchemas: () => TopicSchemas | undefined
+  readonly running: () => LocalBrokers
+  /** Like {@link running}. @throws BrokerFailedError if a broker has failed */
+  readonly usable: () => LocalBrokers
+  /** The pacing clock. */
+  readonly clock: Clock
+  /** The logical time, used for record timestamps. */
+  readonly nowMs: () => number
+}
+
+/** A topic handle that can also produce records. */
+export class TestTopic extends InspectedTopic implements TestedTopic {
+  constructor(
+    name: string,
+    private readonly options: TestTopicOptions,
+  ) {
+    super(name, options.running, options.clock)
+    objectAt('schemas', options.schemas, ['keySchema', 'valueSchema'])
+  }
+
+  override async records(given: RecordQuery = {}): Promise<readonly RecordView[]> {
+    await this.#check('records', given)
+    const query = withNumericTimes(given)
+    const mayExceed = query.max === undefined && this.offsetCount(query) > MAX_RECORDS
+    if (mayExceed && (await super.count({ ...query, max: MAX_RECORDS + 1 })) > MAX_RECORDS) {
+      throw new IncompleteResultError(
+        `Topic ${this.name} has more than ${MAX_RECORDS} records: read it in parts with partition, from and max`,
+      )
+    }
+    const records = await super.records(query)
+    return query.decode === false ? records : this.decode(records)
+  }
+
+  override async count(query: RecordQuery = {}): Promise<number> {
+    await this.#check('count', query)
+    return super.count(withNumericTimes(query))
+  }
+
+  /** Returns an upper bound on the record count. Transactions and compaction can leave fewer records. */
+  offsetCount({ partition, from = 0 }: RecordQuery): number {
+    return this.selectPartitions(partition).reduce(
+      (sum, each) => sum + Math.max(0, each.highWatermark - Math.max(from, each.logStartOffset)),
+      0,
+    )
+  }
+
+  /** @throws KafkaError if a partition (default: any) has no leader, so that its records would be missing */
+  requireLeaders(partition?: number): void {
+    const offline = this.selectPartitions(partition).find(({ isAvailable }) => !isAvailable)
+    if (offline === undefined) return
+    throw unavailableError(this.options.running(), this.name, offline.partition)
+  }
+
+  /** Adds the decoded keys and values to records of this topic. */
+  async decode<R extends RecordView>(records: readonly R[]): Promise<readonly R[]> {
+    const { schemas, logger } = this.options.instruments
+    if (!this.#hasRegistry) return records
+    const { decodeRecords } = await import('./record-schemas.js')
+    return decodeRecords({ schemas: () => schemas.get(), logger }, this.name, records)
+  }
+
+  produce(...records: readonly (RecordSeed | string)[]): Promise<void> {
+    return this.produceAll(records)
+  }
+
+  /** Produces a list, which can be too long to pass as arguments. */
+  async produceAll(records: readonly (RecordSeed | string)[]): Promise<void> {
+    const seeds = records.map((each) => (typeof each === 'string' ? { value: each } : each))
+    for (const [i, seed] of seeds.entries()) checkRecord(`records[${i}]`, seed)
+    const { usable, nowMs, earlierSeeds } = this.options
+    await earlierSeeds()
+    const { config } = usable().services
+    if (!this.exists() && !config.current.get('auto.create.topics.enable')) {
+      throw new KafkaError(
+        ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+        `Topic ${this.name} does not exist`,
+      )
+    }
+    const serialized = await this.#serialize('value', await this.#serialize('key', seeds))
+    const registry = () => this.options.instruments.schemas.get()
+    const loader = new SeedLoader({
+      running: usable(),
+      admin: new Admin(usable),
+      nowMs,
+      registry,
+      // A single record cannot be written in part.
+      skipsValidation: records.length === 1,
+      actsAsProducer: true,
+    })
+    await loader.apply({ topics: { [this.name]: { records: serialized } } })
+    this.options.onProduce()
+  }
+
+  async #serialize(
+    part: 'key' | 'value',
+    records: readonly RecordSeed[],
+  ): Promise<readonly RecordSeed[]> {
+    const { schemas, seededSchemas, instruments } = this.options
+    const option = `${part}Schema` as const
+    const isImplied = schemas[option] === undefined
+    const given = isImplied ? seededSchemas()?.[option] : schemas[option]
+    const selected = given === undefined ? `${this.name}-${part}` : given
+    if (selected === null || (isImplied && !this.#hasRegistry)) return records
+    const schema = typeof selected === 'string' ? { subject: selected } : selected
+    if (typeof objectAt(option, schema, ['subject', 'version', 'message']).subject !== 'string') {
+      throw new TypeError(`${option}.subject must be a subject name`)
+    }
+    const { serializeRecords } = await import('./record-schemas.js')
+    const registry = await instruments.schemas.get()
+    // A restore or a deletion may also have removed the subject that a seed specified.
+    if (isImplied && !(await unlessAbsent(registry.versions(schema.subject)))) return records
+    const onWarning = (message: string): void =>
+      instruments.checks.warn(`Topic ${this.name}, ${message}`)
+    return serializeRecords(registry, schema, part, records, onWarning)
+  }
+
+  get #hasRegistry(): boolean {
+    return this.options.running().services.metadata.topicsByName.has(SCHEMAS_TOPIC)
+  }
+
+  async #check(method: string, query: RecordQuery): Promise<void> {
+    const { checks } = this.options.instruments
+    checks.options(method, query, RECORD_QUERY)
+    checks.topic(this.name, query.partition)
+    await waitForNewLeaders(this.options.running, this.options.clock, [this.name], query.partition)
+    this.requireLeaders(query.partition)
+    if (this.exists()) this.options.onRead()
+  }
+}

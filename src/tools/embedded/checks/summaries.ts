@@ -1,0 +1,38 @@
+import { nearestName } from '../../../metadata/config/nearest-name.js'
+import { isHttpSelector } from '../../diagnostics/http-selector.js'
+import type { JournalEntry } from '../../diagnostics/journal-entry.js'
+
+/** Limits on the number and length of the observed items in an error message. */
+export const MAX_LISTED = 10
+const MAX_ITEM_LENGTH = 120
+
+/** Summarizes requests by API, client and errors, for an error message. */
+export function describeRequests(entries: readonly JournalEntry[]): string {
+  if (entries.length === 0) return 'no requests'
+  const counts = new Map<string, number>()
+  for (const { api, clientId, errors } of entries) {
+    const failed = errors.length === 0 ? '' : ` (${errors.join(', ')})`
+    const kind = `${api}${isHttpSelector(api) ? '' : ` from ${clientId}`}${failed}`
+    counts.set(kind, (counts.get(kind) ?? 0) + 1)
+  }
+  return listLast([...counts], ([kind, count]) => (count === 1 ? kind : `${count} × ${kind}`))
+}
+
+/** Lists the last items and counts the others. */
+export function listLast<T>(all: readonly T[], format: (one: T) => string): string {
+  const last = all.slice(-MAX_LISTED).map((each) => {
+    const text = format(each)
+    return text.length > MAX_ITEM_LENGTH ? `${text.slice(0, MAX_ITEM_LENGTH)}…` : text
+  })
+  const before = all.length - last.length
+  return [...(before > 0 ? [`${before} more`] : []), ...last].join('; ')
+}
+
+/** Names are short, so that swapping two letters changes a large part. */
+const MAX_TYPOS_PER_CHARACTER = 0.4
+
+/** Returns the end of a sentence that suggests the most similar name, or nothing. */
+export function nearestOf(name: string, names: Iterable<string>): string {
+  const nearest = nearestName(name, [...names], MAX_TYPOS_PER_CHARACTER)
+  return nearest === undefined ? '' : ` (did you mean ${nearest}?)`
+}

@@ -1,0 +1,97 @@
+import type { Logger } from '../../../env/logger.js'
+import type { HttpHandler } from '../../../env/net/http.js'
+import type { Admin } from '../../admin/admin.js'
+import type { Listing } from '../../admin/inspect/coordinators.js'
+import type { TransactionView } from '../../admin/views.js'
+import type { Recording } from '../../capture/recording.js'
+import type { TestReport } from '../../diagnostics/diagnosis/report/test-report.js'
+import type { ShareDeliveries } from '../../diagnostics/inspect/share-deliveries.js'
+import type { RequestJournal } from '../../diagnostics/journal.js'
+import type { LocalBrokers } from '../../diagnostics/local-broker.js'
+import type { BrokerMetrics } from '../../diagnostics/metrics/broker-metrics.js'
+import type { HttpError } from '../../http/http-error.js'
+import type { SchemaRegistry } from '../../schema-registry/registry.js'
+import type { RestoreResult } from '../api/broker-content.js'
+import type { CommandRequests } from '../api/command-requests.js'
+import type { IsolatedBrokers } from '../api/isolated-brokers.js'
+import type { ProcessingWaits } from '../api/processing-waits.js'
+import type { ResetOptions, RunningBrokers, TopicSchemas } from '../api/running-broker.js'
+import type { RunningCluster } from '../api/running-cluster.js'
+import type { TestGroup, TestShareGroup } from '../api/test-groups.js'
+import type { TestScopes } from '../api/test-scopes.js'
+import type { TestTopic } from '../api/test-topic.js'
+import type { UsageChecks } from '../checks/usage-checks.js'
+import type { ClusterParts } from '../cluster/cluster-parts.js'
+import type { BrokerNode } from '../nodes/broker-node.js'
+import type { LoadedSeed } from '../seed/loaded-seed.js'
+import type { BrokerSnapshot } from '../snapshot/snapshot.js'
+
+/** The controlled broker or cluster, with the internals that the control API and the console need. */
+export interface ControlContext {
+  readonly broker: Omit<RunningBrokers, 'topic' | 'group' | 'shareGroup'> & {
+    topic(name: string, schemas?: TopicSchemas): TestTopic
+    group(groupId: string): TestGroup
+    shareGroup(groupId: string): TestShareGroup
+  }
+  /** Like the broker's methods, but they report their warnings and what they removed. */
+  readonly content: {
+    seed(seed: LoadedSeed): Promise<readonly string[]>
+    reset(options?: ResetOptions): Promise<RestoreResult & { readonly warnings: readonly string[] }>
+    /** @throws UndoError */
+    undo(): Promise<RestoreResult>
+    restore(snapshot: BrokerSnapshot): Promise<RestoreResult>
+  }
+  /** Like the broker's methods, but they also return what is missing. */
+  readonly listings: {
+    groups(): Promise<Listing<string>>
+    transactions(): Promise<Listing<TransactionView>>
+  }
+  /** The retained requests. Unlike the broker's journal, it never reports evictions as errors. */
+  readonly journal: RequestJournal
+  readonly checks: UsageChecks
+  readonly tests: TestScopes
+  readonly processing: ProcessingWaits
+  readonly isolated: Omit<IsolatedBrokers, 'onStart'>
+  readonly report: () => Promise<TestReport>
+  /**
+   * Call it on each use, because a restart replaces the result.
+   * @throws NotRunningError, BrokerFailedError
+   */
+  readonly running: () => LocalBrokers
+  readonly admin: Admin
+  readonly commands: CommandRequests
+  readonly nodes: readonly BrokerNode[]
+  /** Returns a node's metrics. Collection starts with the first call. */
+  readonly metricsOf: (node: BrokerNode) => BrokerMetrics
+  /** Only for a standalone broker. @throws TypeError if the address is invalid */
+  readonly advertise?: (address: string | null) => void
+  /** Only for a cluster. */
+  readonly cluster?: RunningCluster
+  /** Only for a cluster. */
+  readonly clusterParts?: ClusterParts
+  readonly recording: Recording
+  /** Installs the test interceptors, which add overhead to each request. */
+  readonly attach: () => void
+  /** Starts the request journal if it is off. It adds overhead to each request. */
+  readonly record: () => void
+  /** Returns the registry of the schemas in `_schemas`. */
+  readonly schemas: () => Promise<SchemaRegistry>
+  /** The delivery state of share group records. */
+  readonly deliveries: ShareDeliveries
+  /** The logical time, used for record timestamps. */
+  readonly nowMs: () => number
+  readonly logger: Logger
+}
+
+/**
+ * Creates the handler of the web console, which is served on the control port.
+ *
+ * @param toHttpError maps the errors of the context to HTTP errors
+ */
+export type ConsoleFactory = (
+  context: ControlContext,
+  toHttpError: (error: unknown) => HttpError | undefined,
+) => HttpHandler
+
+/** Loads the console on its first HTTP request. The entry points inject it. */
+export type ConsoleLoader = () => Promise<ConsoleFactory>

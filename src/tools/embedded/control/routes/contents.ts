@@ -1,0 +1,206 @@
+import type { Mutex } from '../../../../util/mutex.js'
+import { Done } from '../../../admin/models.js'
+import { badRequest, HttpError, notFound, withBadRequestErrors } from '../../../http/http-error.js'
+import { type Route, route } from '../../../http/route.js'
+import { JSON_TYPE } from '../../../http/router.js'
+import { flag, type JsonSchema, text } from '../../../http/schema.js'
+import { UPLOAD_LIMITS } from '../../../record-io/read/read-limits.js'
+import type { RestoreResult } from '../../api/broker-content.js'
+import type { LoadedSeed } from '../../seed/loaded-seed.js'
+import { namesFiles, parseSeed, type SeedFormat, withFiles } from '../../seed/seed-file.js'
+import { SeedModel } from '../../seed/seed-model.js'
+import { memoryStorage } from '../../seed/seed-storage.js'
+import type { BrokerSnapshot } from '../../snapshot/snapshot.js'
+import type { ControlContext } from '../context.js'
+import { ResetResult, Seeded, SnapshotModel, Snapshots, warningsModel } from '../models.js'
+import { seedUploadRoutes } from './seed-uploads.js'
+
+const MEDIA_TYPES: Readonly<Record<string, SeedFormat>> = {
+  [JSON_TYPE]: 'json',
+  'application/yaml': 'yaml',
+  'application/x-yaml': 'yaml',
+  'text/yaml': 'yaml',
+  'application/jsonl': 'jsonl',
+  'application/x-ndjson': 'jsonl',
+  'text/csv': 'csv',
+  'text/tab-separated-values': 'tsv',
+}
+const SCHEMAS: Readonly<Record<SeedFormat, JsonSchema>> = {
+  json: SeedModel,
+  yaml: SeedModel,
+  jsonl: text(),
+  csv: text(),
+  tsv: text(),
+}
+/** Limits on the number of stored snapshots and on the total size of their records. */
+const MAX_SNAPSHOTS = 100
+const MAX_SNAPSHOT_BYTES = 256 * 1024 * 1024
+
+/** Routes for seeds, resets and snapshots. */
+export const contentRoutes = (changeLock: Mutex): readonly Route<ControlContext>[] => [
+  seedRoute(changeLock),
+  ...seedUploadRoutes(changeLock),
+  ...resetRoutes(changeLock),
+  ...snapshotRoutes(new SnapshotStore(), changeLock),
+]
+
+const seedRoute = (changeLock: Mutex): Route<ControlContext> =>
+  route({
+    method: 'POST',
+    path: '/seed',
+    operationId: 'seed',
+    summary: 'Add a seed to the existing data; later resets restore the result',
+    query: { topic: text('The default topic for JSONL and CSV records.') },
+    textBody: {
+      mediaTypes: Object.fromEntries(
+        Object.entries(MEDIA_TYPES).map(([type, format]) => [type, SCHEMAS[format]]),
+      ),
+      description:
+        'A seed: topics and groups in JSON or YAML, or one record per line in JSONL or CSV.',
+    },
+    responseSchema: Seeded,
+    handle: async ({ context: { content }, query: { topic }, body, mediaType }) => {
+      const format = MEDIA_TYPES[mediaType]!
+      const seed = await withBadRequestErrors(() => seedIn(String(body), format, topic))
+      const warnings = await changeLock.run(() => withBadRequestErrors(() => content.seed(seed)))
+      return { done: true, ...(warnings.length === 0 ? {} : { warnings }) }
+    },
+  })
+
+const resetRoutes = (changeLock: Mutex): readonly Route<ControlContext>[] => [
+  route({
+    method: 'POST',
+    path: '/reset',
+    operationId: 'reset',
+    summary:
+      'Restore the seeded state and the virtual clock, stop all faults, heal the network and clear the journal',
+    query: {
+      keepTopics: flag(
+        'Keep topics and running consumers; delete records and groups without members.',
+      ),
+      restartBrokers: flag('Also start the brokers that are stopped or killed.'),
+    },
+    responseSchema: ResetResult,
+    handle: async ({ context: { content }, query }) => {
+      const { warnings, ...replaced } = await changeLock.run(() => content.reset(query))
+      return { ...gone(replaced), ...warningsModel(warnings) }
+    },
+  }),
+  route({
+    method: 'POST',
+    path: '/reset/undo',
+    operationId: 'undoReset',
+    summary: 'Undo the last reset, snapshot restore or undo',
+    responseSchema: ResetResult,
+    handle: async ({ context: { content } }) => gone(await changeLock.run(() => content.undo())),
+  }),
+]
+
+const gone = (replaced: RestoreResult) => ({ done: true, ...replaced })
+
+const snapshotRoutes = (
+  snapshots: SnapshotStore,
+  changeLock: Mutex,
+): readonly Route<ControlContext>[] => [
+  route({
+    method: 'GET',
+    path: '/snapshots',
+    operationId: 'listSnapshots',
+    summary: 'List snapshots',
+    responseSchema: Snapshots,
+    handle: () => ({ snapshots: snapshots.list() }),
+  }),
+  route({
+    method: 'POST',
+    path: '/snapshots',
+    operationId: 'takeSnapshot',
+    summary: 'Take a snapshot, which is stored in memory until the broker exits',
+    responseSchema: SnapshotModel,
+    handle: async ({ context: { broker } }) => {
+      snapshots.requireCapacity()
+      return snapshots.keep(await changeLock.run(() => broker.snapshot()))
+    },
+  }),
+  route({
+    method: 'POST',
+    path: '/snapshots/{id}/restore',
+    operationId: 'restoreSnapshot',
+    summary: 'Restore a snapshot',
+    responseSchema: SnapshotModel,
+    handle: async ({ context: { content }, params }) => {
+      const snapshot = snapshots.get(params.id!)
+      await changeLock.run(() => content.restore(snapshot))
+      return snapshotModel(params.id!, snapshot)
+    },
+  }),
+  route({
+    method: 'DELETE',
+    path: '/snapshots/{id}',
+    operationId: 'forgetSnapshot',
+    summary: 'Delete a snapshot',
+    responseSchema: Done,
+    handle: ({ params }) => {
+      snapshots.forget(params.id!)
+      return { done: true }
+    },
+  }),
+]
+
+/** Stores snapshots by id. */
+class SnapshotStore {
+  readonly #snapshots = new Map<string, BrokerSnapshot>()
+  #lastId = 0
+
+  /** @throws HttpError 409 */
+  requireCapacity(): void {
+    let bytes = 0
+    for (const snapshot of this.#snapshots.values()) bytes += snapshot.bytes
+    if (this.#snapshots.size < MAX_SNAPSHOTS && bytes < MAX_SNAPSHOT_BYTES) return
+    const message = `Snapshot limit reached (${this.#snapshots.size} snapshots, ${bytes} bytes): delete one first`
+    throw new HttpError(409, 'TOO_MANY_SNAPSHOTS', message)
+  }
+
+  keep(snapshot: BrokerSnapshot) {
+    const id = String(++this.#lastId)
+    this.#snapshots.set(id, snapshot)
+    return snapshotModel(id, snapshot)
+  }
+
+  list() {
+    return [...this.#snapshots].map(([id, snapshot]) => snapshotModel(id, snapshot))
+  }
+
+  /** @throws HttpError 404 */
+  get(id: string): BrokerSnapshot {
+    const snapshot = this.#snapshots.get(id)
+    if (snapshot === undefined) throw notFound(`Snapshot ${id} does not exist`)
+    return snapshot
+  }
+
+  /** @throws HttpError 404 */
+  forget(id: string): void {
+    this.get(id)
+    this.#snapshots.delete(id)
+  }
+}
+
+const snapshotModel = (id: string, { topics, groups, shareGroups, bytes }: BrokerSnapshot) => ({
+  id,
+  topics: topics.length,
+  groups: groups.length + shareGroups.length,
+  bytes,
+})
+
+/** Parses seed content. The text is never interpreted as a path. */
+async function seedIn(content: string, format: SeedFormat, topic = ''): Promise<LoadedSeed> {
+  const seed = await parseSeed(content, format, 'the seed', topic, UPLOAD_LIMITS)
+  if (Object.hasOwn(seed.topics ?? {}, '')) {
+    throw badRequest('Some records have no topic: specify a default with ?topic=NAME')
+  }
+  if (!namesFiles(seed)) return withFiles(seed, '', memoryStorage(new Map()))
+  throw new HttpError(
+    400,
+    'SEED_NAMES_FILES',
+    'The seed names files, but the control API reads no files. Load it with samsa seed, which uploads them',
+  )
+}

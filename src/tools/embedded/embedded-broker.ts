@@ -1,0 +1,136 @@
+import { addressText, parseAddress } from '../../env/net/address-text.js'
+import type { Endpoint } from '../../metadata/cluster.js'
+import { IsolatedBrokers, isolatedOptions } from './api/isolated-brokers.js'
+import type { RunningBroker } from './api/running-broker.js'
+import type { ConsoleLoader, ControlContext } from './control/context.js'
+import { seedsOf, TestBrokers } from './embedded-kafka.js'
+import type { BrokerNode } from './nodes/broker-node.js'
+import { BrokerParts, type CliNodeOptions, memoryNodeOptions } from './nodes/broker-parts.js'
+import { BrokerSecurity } from './nodes/security/broker-security.js'
+import { checkOptions } from './options/check-options.js'
+import type { BrokerOptions } from './options/start-options.js'
+import { withDefaultLogger } from './options/user-logger.js'
+import { withCloneRegistry } from './seed/loaded-seed.js'
+import { loadSeed } from './seed/seed-file.js'
+
+const LOCALHOST = 'localhost'
+const LOOPBACK = '127.0.0.1'
+
+/** A standalone in-process broker. */
+export class TestBroker extends TestBrokers implements RunningBroker {
+  readonly nodeId: number
+  readonly isolated = new IsolatedBrokers<TestBroker>(() => this.#startCopy())
+  readonly #host: string
+  readonly #port: number
+
+  /**
+   * Starts a broker. Resolves when clients can connect.
+   * @param setting the node configuration from the CLI
+   * @throws Error with a user-facing message if a port is in use, a value is invalid, or the directory
+   *   belongs to another broker
+   */
+  static async start(
+    given: BrokerOptions,
+    loadConsole: ConsoleLoader,
+    setting?: CliNodeOptions,
+  ): Promise<TestBroker> {
+    checkOptions(given)
+    const seeds = await Promise.all(seedsOf(given).map(loadSeed))
+    // The command has chosen the registry's port itself.
+    const options = withDefaultLogger(setting ? given : withCloneRegistry(given, seeds))
+    if (setting?.declaredTopics) seeds.unshift(setting.declaredTopics)
+    const security = setting?.security ?? (await BrokerSecurity.create(options))
+    const parts = BrokerParts.create(options, setting, security)
+    parts.instruments.begin(setting !== undefined, options)
+    if (seeds.length > 0) parts.node.holdClients()
+    await parts.start()
+    const broker = new TestBroker(options, parts, loadConsole, setting)
+    try {
+      await broker.begin(seeds)
+      if (setting === undefined) broker.startCleanup()
+      await broker.addFaults(setting?.faults)
+      parts.node.admitClients()
+      await broker.openRegistry(options, {
+        bindsAllInterfaces: setting?.registryBindsAllInterfaces,
+        admits: setting?.registryAdmits,
+      })
+      await broker.openControl(options, loadConsole, setting?.bindsAllInterfaces)
+      return broker
+    } catch (error) {
+      await broker.close()
+      throw error
+    }
+  }
+
+  /** @param parts must be running */
+  constructor(
+    private readonly options: BrokerOptions,
+    readonly parts: BrokerParts,
+    private readonly loadConsole: ConsoleLoader,
+    private readonly setting?: CliNodeOptions,
+  ) {
+    super(options, parts)
+    const { server } = parts.running
+    const { host, port } = server.endpoints[0]!
+    this.nodeId = server.nodeId
+    // `localhost` also works over ::1, but an IP address needs no DNS lookup.
+    this.#host = host === LOCALHOST ? LOOPBACK : host
+    this.#port = port
+    const { protocol } = parts.security
+    const [listener] = server.services.config.current.brokerListeners
+    if (listener?.securityProtocol !== protocol) {
+      this.isolated.refusal =
+        'it would not inherit the security of custom listeners. Use --tls and --user instead'
+    }
+  }
+
+  async #startCopy(): Promise<TestBroker> {
+    const { loadConsole, setting } = this
+    const options = isolatedOptions(
+      { ...this.options, controlToken: this.controlToken },
+      setting?.properties,
+    )
+    const copy = await TestBroker.start(options, loadConsole, {
+      ...memoryNodeOptions(options, this.parts.security.copy()),
+      initialUsers: setting?.initialUsers,
+    })
+    await copy.beginAsCopyOf(this, setting?.faults)
+    return copy
+  }
+
+  /** The client listeners. */
+  get endpoints(): readonly Endpoint[] {
+    return this.parts.running.server.endpoints
+  }
+
+  get bootstrapServers(): string {
+    const { fixed } = this.parts.node.address
+    return addressText(fixed ?? { host: this.#host, port: this.#port })
+  }
+
+  protected get controls(): Pick<ControlContext, 'advertise'> {
+    return { advertise: (address) => this.advertise(address) }
+  }
+
+  protected async endOutages(nodes: readonly BrokerNode[]): Promise<void> {
+    if (nodes.some(({ isRunning }) => !isRunning)) await this.parts.start()
+  }
+
+  protected describeOutages(): readonly string[] {
+    return this.parts.node.isRunning ? [] : [`Broker ${this.nodeId} is stopped`]
+  }
+
+  stop(): Promise<void> {
+    return this.afterRestart(() => this.parts.stop())
+  }
+
+  start(): Promise<void> {
+    return this.afterRestart(async () => {
+      if (!this.parts.node.isRunning) await this.parts.start()
+    })
+  }
+
+  advertise(address: string | null): void {
+    this.parts.node.address.fixed = address === null ? undefined : parseAddress(address)
+  }
+}

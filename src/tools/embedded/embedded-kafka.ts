@@ -1,0 +1,772 @@
+import { OFFSETS_TOPIC } from '../../coordinator/group/offsets-topic.js'
+import { TRANSACTION_STATE_TOPIC } from '../../coordinator/transaction/transaction-config.js'
+import type { HttpHandler } from '../../env/net/http.js'
+import { callWithin } from '../../env/time/call-within.js'
+import { type Clock, withTimeout } from '../../env/time/clock.js'
+import type { StallWatch } from '../../env/time/stall-watch.js'
+import type { MetadataImage } from '../../metadata/image.js'
+import type { BrokerServer } from '../../node/broker-server.js'
+import { KafkaError } from '../../protocol/errors.js'
+import type { ProduceRequest } from '../../protocol/schema/produce.js'
+import { Mutex } from '../../util/mutex.js'
+import { Admin } from '../admin/admin.js'
+import { configTexts } from '../admin/config-texts.js'
+import { gapText, incompleteText, type Listing } from '../admin/inspect/coordinators.js'
+import { groupIdListing, groupIds } from '../admin/inspect/groups.js'
+import { transactionListing } from '../admin/inspect/transactions.js'
+import type {
+  GroupDescription,
+  GroupOffsetView,
+  RecordQuery,
+  RecordView,
+  ShareRecordQuery,
+  ShareRecordView,
+  TransactionView,
+} from '../admin/views.js'
+import type { Brokers } from '../cluster-client/brokers.js'
+import { waitForNewLeaders } from '../diagnostics/inspect/leader-state.js'
+import type { JournalEntry } from '../diagnostics/journal-entry.js'
+import { NotRunningError } from '../diagnostics/local-broker.js'
+import { objectAt } from '../record-io/values/record-seed.js'
+import type { RegistryReach, RegistryServer } from '../schema-registry/http/registry-server.js'
+import { BrokerContent, type RestoreResult } from './api/broker-content.js'
+import { type ClientOptions, clientOptions } from './api/client-options.js'
+import { CommandRequests } from './api/command-requests.js'
+import { ConditionWaiter } from './api/condition-waiter.js'
+import type {
+  AssignmentExpectation,
+  CommitExpectation,
+  GroupExpectation,
+  IdleOptions,
+  ProcessedOptions,
+  WaitOptions,
+} from './api/expectations.js'
+import { ProcessingWaits } from './api/processing-waits.js'
+import type {
+  ResetOptions,
+  RunningBrokers,
+  TestOptions,
+  TestScope,
+  TopicOptions,
+  TopicSchemas,
+} from './api/running-broker.js'
+import { describeSkipped, SKIP_KINDS, SkippedRecords } from './api/skipped-records.js'
+import type { TestGroup, TestShareGroup } from './api/test-groups.js'
+import { TestGroups } from './api/test-groups.js'
+import { TestJournal } from './api/test-journal.js'
+import { TestReporter } from './api/test-reporter.js'
+import { RESET_MODES, TestScopes } from './api/test-scopes.js'
+import { TestTopic } from './api/test-topic.js'
+import { TestWarnings, type Warnings } from './api/test-warnings.js'
+import { IncompleteResultError } from './checks/incomplete-result-error.js'
+import type { ConsoleLoader, ControlContext } from './control/context.js'
+import { type ControlServer, openControlServer } from './control/control-server.js'
+import type { FaultSpec } from './faults/fault-spec.js'
+import type { BrokerNode } from './nodes/broker-node.js'
+import type { Instruments } from './nodes/instruments.js'
+import { BrokerAcls } from './nodes/security/acls.js'
+import type { BrokerSecurity } from './nodes/security/broker-security.js'
+import type { ClientAccess, ClientIdentity } from './nodes/security/client-access.js'
+import type { Instrumented } from './nodes/server-faults.js'
+import { checkFailOnWarnings } from './options/check-options.js'
+import type { BrokerOptions } from './options/start-options.js'
+import { describeHold } from './seed/held-topics.js'
+import type { LoadedSeed } from './seed/loaded-seed.js'
+import { checkTopic, type Seed } from './seed/seed.js'
+import { loadSeed } from './seed/seed-file.js'
+import type { BrokerSnapshot } from './snapshot/snapshot.js'
+
+const INTERNAL_TOPIC = /^__(consumer_offsets|transaction_state|share_group_state)$/
+
+/** Maximum time in ms that the end of a test waits for its seeds, which the test's outages can block. */
+const LEFTOVER_SEEDS_MS = 1000
+/** Time after a start by which a test has run its usual code, and V8 has not yet discarded any, in ms. */
+const WARM_UP_MS = 2000
+
+type ResetResult = RestoreResult & { readonly warnings: Warnings }
+
+/** The components of a {@link TestBrokers}. */
+export interface TestParts extends Instrumented {
+  readonly instruments: Instruments
+  readonly security: BrokerSecurity
+  /** The fatal error, if a broker has failed. */
+  readonly failure: Error | undefined
+  /** @throws Error with a user-facing message */
+  start(): Promise<void>
+  stop(): Promise<void>
+}
+
+/** The test API that a standalone broker and a cluster share. */
+export abstract class TestBrokers implements RunningBrokers {
+  readonly clients: ClientOptions = clientOptions(
+    () => this.bootstrapServers,
+    (identity) => this.clientAccess(identity),
+  )
+  readonly profile
+  readonly journal
+  readonly faults
+  readonly clock
+  readonly authority
+  readonly users
+  readonly acls
+  readonly clusterId: string
+  abstract readonly isolated: ControlContext['isolated']
+  protected readonly content: BrokerContent
+  protected readonly waiting: ConditionWaiter
+  readonly #groups: TestGroups
+  readonly #skipped: SkippedRecords
+  protected readonly reporter: TestReporter
+  readonly #warnings: TestWarnings
+  readonly #scopes: TestScopes
+  readonly #seeding = new Mutex()
+  #onWarm = (): void => {}
+  #hasServedCommand = false
+  #isolatedScopeId: number | undefined
+  #server: ControlServer | undefined
+  protected registry: RegistryServer | undefined
+  readonly #parts: TestParts
+  readonly #givenAcls
+  #closing: Promise<void> | undefined
+  #restarting: Promise<void> | undefined
+
+  /** @param parts must be running */
+  protected constructor(options: BrokerOptions, parts: TestParts) {
+    const { journal, faults, clocks, gate, removedMembers, serverFaults } = parts.instruments
+    const { deliveryWatch, shareHistory, checks, strict } = parts.instruments
+    this.#parts = parts
+    this.#givenAcls = options.acls
+    this.authority = parts.security.tls?.authority.certificate
+    this.users = parts.security.users
+    this.acls = new BrokerAcls(
+      () => parts.usable,
+      () => this.metadata,
+      parts.instruments.histories,
+    )
+    this.profile = options.profile ?? 'test'
+    this.journal = new TestJournal(journal, checks)
+    this.faults = faults
+    this.clock = clocks.clock
+    this.clusterId = parts.running.services.clusterId
+    this.content = new BrokerContent({
+      running: () => parts.usable,
+      topics: () => this.topics(),
+      gate,
+      removedMembers,
+      deliveryWatch,
+      shareHistory,
+      strict,
+      serverFaults,
+      journal,
+      histories: parts.instruments.histories,
+      clocks,
+      registry: () => parts.instruments.schemas.get(),
+      cleanupHold: parts.nodes[0]!.cleanupHold,
+      isTested: () => parts.instruments.isAttached,
+      isInMemory: parts.nodes[0]!.disk.isMemoryStore,
+    })
+    this.content.isUndoEnabled =
+      options.directory !== undefined || options.controlPort !== undefined
+    this.#groups = this.#createGroups(parts)
+    this.#skipped = new SkippedRecords(() => parts.running, this.content.records, deliveryWatch)
+    this.#warnings = this.#createWarnings(options, parts)
+    this.reporter = new TestReporter(
+      parts.instruments,
+      () => parts.usable,
+      this.#groups.deliveries,
+      () => this.describeOutages(),
+      (groupId) => this.#describeSkipped(groupId),
+      () => this.content.records.lateTopics(),
+      this.#warnings,
+    )
+    this.#scopes = new TestScopes({
+      instruments: parts.instruments,
+      content: this.content,
+      reporter: this.reporter,
+      warnings: this.#warnings,
+      nodes: parts.nodes,
+      running: () => parts.running,
+      reset: (options) => this.#reset(options),
+      recover: (nodes) => this.#recover(nodes),
+    })
+    this.waiting = this.#createWaiter(parts)
+    parts.instruments.onAttach = () => this.reporter.reads.assumeRead(this.topics())
+  }
+
+  #createGroups(parts: TestParts): TestGroups {
+    const { clocks, fetchWatch, removedMembers, deliveryWatch, shareHistory, checks } =
+      parts.instruments
+    return new TestGroups({
+      running: () => parts.running,
+      usable: () => parts.usable,
+      clock: clocks.clocks.pacing,
+      nowMs: () => this.#nowMs,
+      topic: (name) => this.topic(name),
+      topics: () => this.topics(),
+      records: this.content.records,
+      fetchWatch,
+      removedMembers,
+      deliveryWatch,
+      shareHistory,
+      checks,
+    })
+  }
+
+  #createWarnings({ failOnWarnings = false }: BrokerOptions, parts: TestParts): TestWarnings {
+    return new TestWarnings({
+      failOnWarnings,
+      instruments: parts.instruments,
+      records: this.content.records,
+      running: () => parts.usable,
+      group: (groupId) => this.#groups.polled.group(groupId),
+      wasRead: ({ topic, topicId }) => this.reporter.reads.has({ name: topic, id: topicId }),
+      hasOutages: () => this.describeOutages().length > 0,
+    })
+  }
+
+  #createWaiter(parts: TestParts): ConditionWaiter {
+    const { checks, clocks, journal, removedMembers, serverFaults, strict } = parts.instruments
+    return new ConditionWaiter({
+      checks,
+      clock: clocks.clocks.pacing,
+      journal,
+      topic: (name) => this.topic(name),
+      group: (groupId) => this.#groups.polled.group(groupId),
+      partitionCount: (topic) => this.metadata.topicsByName.get(topic)?.partitions.size,
+      topics: () => this.topics(),
+      groupIds: () => groupIds(parts.running),
+      timeoutNotes: () => removedMembers.describeWithholding(),
+      onProduceFound: ({ request }) => {
+        for (const { name, topicId } of request.topicData as ProduceRequest['topicData'])
+          this.#warnings.noteRead(name || (serverFaults.topicNames(topicId) ?? ''))
+      },
+      onSatisfied: () => strict?.revealTransactions(),
+      isFetching: (...member) => this.#groups.isFetching(...member),
+    })
+  }
+
+  get #processing(): ProcessingWaits {
+    const { removedMembers, deliveryWatch, checks } = this.#parts.instruments
+    return new ProcessingWaits({
+      waiter: this.waiting,
+      clock: this.pacing,
+      running: () => this.#parts.running,
+      topic: (name) => this.topic(name),
+      group: (groupId) => this.#groups.polled.group(groupId),
+      records: this.content.records,
+      skipped: this.#skipped,
+      warnings: this.#warnings,
+      deliveryWatch,
+      removedMembers,
+      checks,
+    })
+  }
+
+  abstract get bootstrapServers(): string
+
+  get controlUrl(): string | undefined {
+    return this.#server?.controlUrl
+  }
+
+  get controlToken(): string | undefined {
+    return this.#server?.controlToken
+  }
+
+  get consoleUrl(): string | undefined {
+    return this.#server?.consoleUrl
+  }
+
+  get schemaRegistry(): RegistryServer | undefined {
+    return this.registry
+  }
+
+  /** Returns the certificates and credentials that a client needs to connect. */
+  clientAccess(identity: ClientIdentity): ClientAccess {
+    return this.#parts.security.forClient(identity)
+  }
+
+  async createTopic(name: string, options: TopicOptions = {}): Promise<TestTopic> {
+    checkTopic(`topic ${name}`, options, ['partitions', 'replicas', 'configs'])
+    const { partitions, replicas: replicationFactor, configs } = options
+    const topic = { name, partitions, replicationFactor, configs: configTexts(configs) }
+    await new Admin(() => this.#parts.usable).createTopics([topic])
+    return this.topic(name)
+  }
+
+  topic(name: string, schemas?: TopicSchemas): TestTopic {
+    return new TestTopic(name, {
+      instruments: this.#parts.instruments,
+      schemas: schemas ?? {},
+      earlierSeeds: () => this.#seeding.run(async () => {}),
+      onProduce: () => this.content.records.inputTopics.add(name),
+      onRead: () => this.#warnings.noteRead(name),
+      seededSchemas: () => this.content.baseline.schemas.get(name),
+      running: () => this.#parts.running,
+      usable: () => this.#parts.usable,
+      clock: this.pacing,
+      nowMs: () => this.#nowMs,
+    })
+  }
+
+  group(groupId: string): TestGroup {
+    return this.#groups.group(groupId)
+  }
+
+  shareGroup(groupId: string): TestShareGroup {
+    return this.#groups.shareGroup(groupId)
+  }
+
+  topics(): readonly string[] {
+    return [...this.metadata.topicsByName.keys()].filter((n) => !INTERNAL_TOPIC.test(n)).sort()
+  }
+
+  async groups(): Promise<readonly string[]> {
+    return (await this.#listings.groups()).items
+  }
+
+  async transactions(): Promise<readonly TransactionView[]> {
+    return (await this.#listings.transactions()).items
+  }
+
+  readonly #listings: ControlContext['listings'] = {
+    groups: () => this.#list('groups', OFFSETS_TOPIC, groupIdListing),
+    transactions: () => this.#list('transactions', TRANSACTION_STATE_TOPIC, transactionListing),
+  }
+
+  /** Reports a listing that is incomplete. */
+  async #list<T>(
+    subject: string,
+    topic: string,
+    list: (brokers: Brokers) => Promise<Listing<T>>,
+  ): Promise<Listing<T>> {
+    await waitForNewLeaders(() => this.#parts.running, this.pacing, [topic])
+    const listing = await list(this.#parts.running)
+    if (listing.gaps.length > 0) {
+      const message = `The ${incompleteText(subject, listing.gaps.map(gapText))}`
+      throw new IncompleteResultError(message)
+    } else {
+      // The metadata still names the leader of a log whose directory has failed.
+      this.#reportOffline(`The list of ${subject}`, [topic])
+    }
+    return listing
+  }
+
+  /** Reports a result that lacks the data of an unavailable partition. */
+  async #checkLeaders(result: string, topics: readonly string[]): Promise<void> {
+    await waitForNewLeaders(() => this.#parts.running, this.pacing, topics)
+    this.#reportOffline(result, topics)
+  }
+
+  #reportOffline(result: string, topics: readonly string[]): void {
+    for (const name of topics) {
+      const partitions = this.topic(name).partitions()
+      const offline = partitions.find(({ isAvailable }) => !isAvailable)
+      if (offline === undefined) continue
+      const message = `${result} is incomplete: ${name}-${offline.partition} has no reachable leader`
+      throw new IncompleteResultError(message)
+    }
+  }
+
+  waitForMessages(
+    topic: string,
+    n?: number,
+    options?: WaitOptions & RecordQuery,
+  ): Promise<readonly RecordView[]> {
+    return this.waiting.messages(topic, n, options)
+  }
+
+  waitForGroup(groupId: string, expected?: GroupExpectation): Promise<GroupDescription> {
+    return this.waiting.group(groupId, expected)
+  }
+
+  waitForAssignment(groupId: string, expected?: AssignmentExpectation): Promise<GroupDescription> {
+    return this.waiting.assignment(groupId, expected)
+  }
+
+  waitForCommit(groupId: string, expected: CommitExpectation): Promise<GroupOffsetView> {
+    return this.waiting.commit(groupId, expected)
+  }
+
+  async waitForProcessed(
+    groupId: string,
+    topic?: string | ProcessedOptions,
+    options?: ProcessedOptions,
+  ): Promise<void> {
+    if (typeof topic === 'object') await this.#processing.processed(groupId, undefined, topic)
+    else await this.#processing.processed(groupId, topic, options)
+  }
+
+  async waitForIdle(options?: IdleOptions): Promise<void> {
+    await this.#processing.idle(options)
+  }
+
+  waitForShareRecords(
+    groupId: string,
+    n?: number,
+    options?: WaitOptions & ShareRecordQuery,
+  ): Promise<readonly ShareRecordView[]> {
+    return this.waiting.shareRecords(this.#groups.polled.shareGroup(groupId), n, options)
+  }
+
+  waitForRequest(
+    api: JournalEntry['api'],
+    match?: (entry: JournalEntry) => boolean,
+    options?: WaitOptions & { readonly after?: number },
+  ): Promise<JournalEntry> {
+    return this.waiting.request(api, match, options)
+  }
+
+  async seed(seed: Seed | string): Promise<void> {
+    await this.#seeding.run(async () => this.content.seed(await loadSeed(seed)))
+  }
+
+  /** Like {@link seed}, for a seed that `loadSeed` has returned. */
+  async applySeed(seed: Seed): Promise<void> {
+    await this.#seeding.run(() => this.content.seed(seed))
+  }
+
+  async reset(options: ResetOptions = {}): Promise<void> {
+    this.#parts.instruments.checks.options('reset', options, {
+      keepTopics: true,
+      restartBrokers: true,
+    })
+    await this.#resetAndWarn(options)
+  }
+
+  async beginTest(options: TestOptions = {}): Promise<TestScope> {
+    objectAt('The argument of beginTest', options, ['reset', 'name', 'failOnWarnings'])
+    checkFailOnWarnings(options)
+    const { reset = 'all', name } = options
+    if (name !== undefined && typeof name !== 'string') throw new TypeError('name must be a string')
+    if (!RESET_MODES.includes(reset)) {
+      throw new TypeError(`reset must be one of ${RESET_MODES.join(', ')}, got ${reset}`)
+    }
+    const { id } = await this.#scopes.begin(options)
+    const end = async (): Promise<void> => {
+      // A failed test can leave seeds behind, which would otherwise outlast its scope.
+      await withTimeout(
+        this.pacing,
+        LEFTOVER_SEEDS_MS,
+        this.#seeding.run(async () => {}),
+        () => {},
+      )
+      if (this.#closing === undefined) await this.#scopes.end(id)
+    }
+    return { end, [Symbol.asyncDispose]: end }
+  }
+
+  async report(): Promise<string> {
+    return (await this.reporter.report()).text
+  }
+
+  async #describeSkipped(groupId: string): Promise<readonly string[]> {
+    const view = this.#groups.polled.group(groupId)
+    const written = this.content.records.ofTest()
+    if (written.length === 0) return []
+    try {
+      const group = await view.describe()
+      const ranges = await this.#skipped.of(group, await view.report(), written)
+      const kinds = SKIP_KINDS.filter((kind) => kind !== 'unproven' && kind !== 'history')
+      return kinds.flatMap(
+        (kind) => describeSkipped(group, ranges, kind, this.content.records) ?? [],
+      )
+    } catch (error) {
+      // The report names unavailable partitions and coordinators elsewhere.
+      if (error instanceof KafkaError) return []
+      throw error
+    }
+  }
+
+  /** Reports stalls of the event loop, and closes the watch with the brokers. */
+  watchStalls(stalls: StallWatch): void {
+    stalls.clear()
+    stalls.keepsAlive = () => this.#parts.nodes.some(({ isRunning }) => isRunning)
+    this.reporter.stalls = stalls
+  }
+
+  /** Calls `listener` once, when the brokers have closed or have run for {@link WARM_UP_MS}. */
+  whenWarm(listener: () => void): void {
+    this.#onWarm = callWithin(WARM_UP_MS, listener)
+  }
+
+  async undoReset(): Promise<void> {
+    await this.content.undo()
+  }
+
+  async #resetAndWarn(options?: ResetOptions): Promise<ResetResult> {
+    const result = await this.#reset(options)
+    this.#warnings.issue(result.warnings)
+    return result
+  }
+
+  async #reset(options?: ResetOptions): Promise<ResetResult> {
+    const { onTestEnd } = this.#parts.instruments
+    if (onTestEnd) await onTestEnd()
+    const warnings = await this.#warnings.beforeReset()
+    const idle = this.faults.describeIdle()
+    // Drop held requests: they refer to data that is about to be deleted, and their clients may be gone.
+    this.faults.release()
+    await this.faults.clear()
+    this.faults.forgetUnfired()
+    await this.#recover(options?.restartBrokers ? this.#parts.nodes : [])
+    await this.#resetAccess()
+    const result = await this.content.reset(options)
+    this.reporter.beginTest({ wasReset: true })
+    return { ...result, warnings: [...warnings, ...idle] }
+  }
+
+  /** Must be called after the faults have stopped, so that a disk fault does not fail a restart. */
+  async #recover(nodes: readonly BrokerNode[]): Promise<void> {
+    if (this.#parts.failure !== undefined) await this.restart()
+    await this.afterRestart(() => this.endOutages(nodes))
+  }
+
+  /** Heals the network, starts those of the given nodes that are stopped, and waits until they are usable. */
+  protected abstract endOutages(nodes: readonly BrokerNode[]): Promise<void>
+
+  /** Describes each stopped, paused or isolated node and each degraded link. */
+  protected abstract describeOutages(): readonly string[]
+
+  /** Applies the startup seeds, users and ACLs. */
+  protected async begin(seeds: readonly LoadedSeed[]): Promise<void> {
+    this.#parts.nodes[0]!.cleanupHold?.beforeSeeds(this.#parts.running)
+    await this.content.begin(seeds)
+    await this.#resetAccess()
+  }
+
+  /** Injects the faults of the command line. */
+  protected async addFaults(faults: readonly FaultSpec[] = []): Promise<void> {
+    if (faults.length > 0) this.#parts.instruments.attach()
+    for (const fault of faults) await this.faults.add(fault).ready
+  }
+
+  /** Starts the clean-up of a directory that `samsa start` may have used. The command does that itself. */
+  protected startCleanup(): void {
+    const { nodes, instruments } = this.#parts
+    const hold = nodes[0]!.cleanupHold
+    if (hold === undefined) return
+    hold.open(() => this.#parts.running)
+    const warning = describeHold(
+      hold.stricter,
+      'run samsa start with that value and --accept-data-loss',
+    )
+    if (warning !== undefined) instruments.logger.warn({ seed: true }, warning)
+  }
+
+  /** Takes over the seeds and the startup faults of a broker, and starts a test. Closes on failure. */
+  protected async beginAsCopyOf(
+    source: TestBrokers,
+    faults: readonly FaultSpec[] = [],
+  ): Promise<void> {
+    this.isolated.refusal = 'this broker is isolated itself. Use the broker that started it'
+    source.#parts.instruments.adoptAccessOf(this.#parts.instruments)
+    try {
+      // The first request to the control API enables it again.
+      this.content.isUndoEnabled = false
+      await this.content.copySeeds(source.content)
+      await this.addFaults(faults)
+      this.#isolatedScopeId = (await this.#scopes.begin({ reset: 'none' })).id
+    } catch (error) {
+      await this.close()
+      throw error
+    }
+  }
+
+  /** Checks the test that {@link beginAsCopyOf} has started. @throws TestWarningsError */
+  async checkIsolatedTest(): Promise<Warnings> {
+    return this.#isolatedScopeId === undefined ? [] : this.#scopes.check(this.#isolatedScopeId)
+  }
+
+  /** Restores the users and ACLs from the options. */
+  async #resetAccess(): Promise<void> {
+    this.users?.reset()
+    if (this.#givenAcls !== undefined) await this.acls.replace(this.#givenAcls)
+  }
+
+  async snapshot(): Promise<BrokerSnapshot> {
+    await this.#checkLeaders('The snapshot', [...this.topics(), OFFSETS_TOPIC])
+    return this.content.snapshot()
+  }
+
+  async restore(snapshot: BrokerSnapshot): Promise<void> {
+    await this.content.restore(snapshot)
+  }
+
+  restart(): Promise<void> {
+    this.#restarting ??= this.#restart().finally(() => {
+      this.#restarting = undefined
+    })
+    return this.#restarting
+  }
+
+  close(): Promise<void> {
+    this.#closing ??= this.#close()
+    return this.#closing
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close()
+  }
+
+  async #restart(): Promise<void> {
+    this.#requireOpen()
+    await this.#parts.stop()
+    this.#requireOpen()
+    await this.#parts.start()
+  }
+
+  /** Runs a stop or start after any restart in progress. */
+  protected async afterRestart(act: () => Promise<void>): Promise<void> {
+    await this.#restarting
+    this.#requireOpen()
+    await act()
+  }
+
+  /** @throws NotRunningError once `close` has been called */
+  #requireOpen(): void {
+    if (this.#closing !== undefined) throw new NotRunningError()
+  }
+
+  async #close(): Promise<void> {
+    const { recording, schemas, checks, onTestEnd } = this.#parts.instruments
+    if (onTestEnd) await onTestEnd()
+    for (const each of this.faults.describeIdle()) checks.warn(each)
+    recording.close()
+    this.reporter.stalls?.close()
+    await Promise.all([this.#server, this.registry, schemas].map((each) => each?.close()))
+    this.waiting.close()
+    await this.isolated.close()
+    // Wait for a restart in progress, so that whatever it starts is stopped below.
+    await this.#restarting?.catch(() => {})
+    await this.#parts.stop()
+    this.#onWarm()
+  }
+
+  protected get metadata(): MetadataImage {
+    return this.#parts.running.services.metadata
+  }
+
+  /** The logical time, used for record timestamps. */
+  get #nowMs(): number {
+    return this.#parts.instruments.clocks.clocks.logical.now()
+  }
+
+  protected get pacing(): Clock {
+    return this.#parts.instruments.clocks.clocks.pacing
+  }
+
+  /**
+   * Opens the port of the control API and the console. Their code loads on the first request.
+   * @throws Error with a user-facing message
+   */
+  protected async openControl(
+    { controlPort, controlToken, consolePort }: BrokerOptions,
+    loadConsole: ConsoleLoader,
+    bindsAllInterfaces = false,
+  ): Promise<void> {
+    this.#server = await openControlServer({
+      controlPort,
+      controlToken,
+      consolePort,
+      bindsAllInterfaces,
+      config: this.#parts.running.services.config.current,
+      handler: () => this.controlHandler(consolePort === false ? undefined : loadConsole),
+      logger: this.#parts.instruments.logger,
+    })
+  }
+
+  /** Whether one of samsa's commands has used the control API. */
+  get hasServedCommand(): boolean {
+    return this.#hasServedCommand
+  }
+
+  /** Opens the schema registry's port, if enabled. @throws Error with a user-facing message */
+  protected async openRegistry(options: BrokerOptions, reach: RegistryReach = {}): Promise<void> {
+    this.registry = await openRegistry(options, this.#parts, reach)
+  }
+
+  /** Creates the HTTP handler of the control API and, with `loadConsole`, the console. */
+  async controlHandler(loadConsole?: ConsoleLoader): Promise<HttpHandler> {
+    const { controlHandler } = await import('./control/control-handler.js')
+    const parts = this.#parts
+    const { instruments } = parts
+    const running = () => parts.usable
+    this.content.isUndoEnabled = true
+    const context: ControlContext = {
+      ...this.controls,
+      broker: this,
+      content: {
+        seed: (seed) => this.#seeding.run(() => this.content.seed(seed)),
+        reset: (options) => this.#resetAndWarn(options),
+        undo: () => this.content.undo(),
+        restore: (snapshot) => this.content.restore(snapshot),
+      },
+      listings: this.#listings,
+      checks: instruments.checks,
+      tests: this.#scopes,
+      processing: this.#processing,
+      isolated: this.isolated,
+      journal: instruments.journal,
+      report: () => this.reporter.report(),
+      running,
+      admin: new Admin(running),
+      commands: new CommandRequests({
+        ...instruments,
+        onProduce: (topic) => this.content.records.inputTopics.add(topic),
+        onRead: (topic) => {
+          this.#warnings.noteRead(topic)
+          this.reporter.readByCommands.add(topic)
+        },
+      }),
+      nodes: parts.nodes,
+      metricsOf: (node) => instruments.metricsOf(node),
+      recording: instruments.recording,
+      attach: () => instruments.attach(),
+      record: () => instruments.record(),
+      schemas: () => instruments.schemas.get(),
+      deliveries: this.#groups.deliveries,
+      nowMs: () => this.#nowMs,
+      logger: instruments.logger,
+    }
+    return controlHandler(context, loadConsole, () => {
+      this.#hasServedCommand = true
+    })
+  }
+
+  /** The operations that only a standalone broker, or only a cluster, supports. */
+  protected abstract get controls(): Pick<ControlContext, 'advertise' | 'cluster' | 'clusterParts'>
+}
+
+export function seedsOf({ seed = [] }: BrokerOptions): readonly (Seed | string)[] {
+  return Array.isArray(seed) ? seed : [seed as Seed | string]
+}
+
+/**
+ * Opens the schema registry's port if the options enable it. Otherwise its code is not loaded.
+ * @throws Error with a user-facing message
+ */
+async function openRegistry(
+  { schemaRegistry }: BrokerOptions,
+  parts: TestParts,
+  reach: RegistryReach,
+): Promise<RegistryServer | undefined> {
+  if (schemaRegistry === undefined || schemaRegistry === false) return undefined
+  const { RegistryServer } = await import('../schema-registry/http/registry-server.js')
+  const { schemas, logger, aroundRegistry } = parts.instruments
+  const server = await RegistryServer.open({
+    port: (schemaRegistry === true ? undefined : schemaRegistry.port) ?? 0,
+    ...reach,
+    registry: schemas,
+    server: () => runningServer(parts),
+    logger,
+  })
+  server.around = aroundRegistry
+  server.observer = parts.nodes[0]!.history.registry
+  return server
+}
+
+/** Returns any running broker. @throws NotRunningError */
+function runningServer({ nodes }: TestParts): BrokerServer {
+  const node = nodes.find(({ isRunning }) => isRunning)
+  if (node === undefined) throw new NotRunningError()
+  return node.running.server
+}

@@ -1,0 +1,163 @@
+import { absolutePath } from '../../../env/disk/absolute-path.js'
+import type { Disk } from '../../../env/disk/disk.js'
+import { MemoryStore } from '../../../env/disk/memory-disk.js'
+import { NodeDisk } from '../../../env/disk/node-disk.js'
+import type { Network } from '../../../env/net/network.js'
+import { systemNetwork } from '../../../env/net/node-network.js'
+import { resolveConfigVariables } from '../../../metadata/config/config-providers.js'
+import { registrySettings } from '../../../metadata/config/schema-validation.js'
+import {
+  DEFAULT_MEMORY_BYTES,
+  directoriesIn,
+  hasControllerListener,
+  MEMORY_DIRECTORY,
+  type NodeConfiguration,
+  nodeProperties,
+} from '../../../node/node-properties.js'
+import { configTexts } from '../../admin/config-texts.js'
+import type { LocalBroker } from '../../diagnostics/local-broker.js'
+import { isolateCallback } from '../checks/user-callback.js'
+import type { FaultSpec } from '../faults/fault-spec.js'
+import { FaultyDisk } from '../faults/faulty-disk.js'
+import { releaseSettings } from '../faults/release-versions.js'
+import { profileProperties } from '../options/profiles.js'
+import type { BrokerOptions } from '../options/start-options.js'
+import { loggerOf } from '../options/user-logger.js'
+import { CleanupHold } from '../seed/cleanup-hold.js'
+import type { LoadedSeed } from '../seed/loaded-seed.js'
+import { brokerClocks } from './broker-clock.js'
+import { BrokerNode } from './broker-node.js'
+import { Instruments } from './instruments.js'
+import { BrokerSecurity } from './security/broker-security.js'
+import type { Instrumented } from './server-faults.js'
+
+const LOCALHOST = 'localhost'
+
+/** A node configured by the CLI. Overrides the `directory`, `port` and `config` options. */
+export interface CliNodeOptions extends NodeConfiguration {
+  readonly disk: Disk
+  /** Cluster id for a new directory (default: random). */
+  readonly clusterId?: string | undefined
+  /** The topics of `KAFKA_CREATE_TOPICS`, which are created before the seeds are applied. */
+  readonly declaredTopics?: LoadedSeed | undefined
+  readonly cleanupHold?: CleanupHold | undefined
+  /** Faults to inject at startup. */
+  readonly faults?: readonly FaultSpec[]
+  /** Must match the properties (default: no security). */
+  readonly security?: BrokerSecurity
+  /** Whether the console listens on all interfaces, as in a container. */
+  readonly bindsAllInterfaces?: boolean
+  /** Whether the schema registry listens on all interfaces. */
+  readonly registryBindsAllInterfaces?: boolean
+  /** Tests whether a peer may use the schema registry (default: any that can connect). */
+  readonly registryAdmits?: (host: string) => boolean
+  /** Default: the system's network. */
+  readonly network?: Network
+}
+
+/** Creates the node of a standalone broker. */
+function newNode(
+  options: BrokerOptions,
+  security: BrokerSecurity,
+  setting?: CliNodeOptions,
+): BrokerNode {
+  const { directory, memoryBytes = DEFAULT_MEMORY_BYTES, clock, asVersion, logger } = options
+  const own = (): Disk => (directory === undefined ? new MemoryStore(memoryBytes) : new NodeDisk())
+  const disk = new FaultyDisk(setting?.disk ?? own())
+  const configuration = setting ?? configurationOf(options, security, disk)
+  return new BrokerNode({
+    cleanupHold: setting === undefined && directory !== undefined ? new CleanupHold() : undefined,
+    ...configuration,
+    properties: new Map([
+      ...releaseSettings(asVersion),
+      ...registrySettings(Boolean(options.schemaRegistry)),
+      ...configuration.properties,
+    ]),
+    disk,
+    clocks: brokerClocks(clock, disk),
+    logger: loggerOf(logger),
+    network: () => setting?.network ?? systemNetwork,
+    security,
+    clusterId: () => setting?.clusterId,
+    // The address must not change when a command's broker attaches its interceptors later.
+    followsLoopback: setting === undefined || options.controlPort !== undefined,
+    onFailure: isolateCallback((error) => options.onFailure?.(error)),
+  })
+}
+
+/** The components of a standalone broker that survive a restart. */
+export class BrokerParts implements Instrumented {
+  readonly instruments: Instruments
+
+  /** Creates the components without starting the broker. */
+  static create(
+    options: BrokerOptions,
+    setting?: CliNodeOptions,
+    security = new BrokerSecurity(options),
+  ): BrokerParts {
+    return new BrokerParts(newNode(options, security, setting), options, security)
+  }
+
+  constructor(
+    readonly node: BrokerNode,
+    options: BrokerOptions,
+    readonly security: BrokerSecurity,
+  ) {
+    this.instruments = new Instruments(options, this)
+  }
+
+  get nodes(): readonly BrokerNode[] {
+    return [this.node]
+  }
+
+  get running(): LocalBroker {
+    return this.node.running
+  }
+
+  get usable(): LocalBroker {
+    return this.node.usable
+  }
+
+  get failure(): Error | undefined {
+    return this.node.failure
+  }
+
+  /** @throws Error with a user-facing message */
+  start(): Promise<void> {
+    return this.node.start()
+  }
+
+  async stop(): Promise<void> {
+    if (!this.node.isRunning) return
+    const stopped = this.node.stop()
+    this.instruments.faults.release()
+    await stopped
+  }
+}
+
+/** Configures an in-memory node from the options alone. */
+export function memoryNodeOptions(
+  options: BrokerOptions,
+  security: BrokerSecurity,
+): CliNodeOptions {
+  const disk = new MemoryStore(options.memoryBytes ?? DEFAULT_MEMORY_BYTES)
+  return { ...configurationOf(options, security, disk), disk, security }
+}
+
+function configurationOf(
+  options: BrokerOptions,
+  { settings, protocol }: BrokerSecurity,
+  disk: Disk,
+): NodeConfiguration {
+  const { config = {}, port = 0, profile = 'test', directory } = options
+  const given = resolveConfigVariables(
+    new Map([...profileProperties(profile), ...settings, ...configTexts(config)]),
+  )
+  const own = directory === undefined ? MEMORY_DIRECTORY : absolutePath(directory)
+  const directories = directoriesIn(given) ?? [own]
+  return {
+    properties: nodeProperties(given, { disk, directories, host: LOCALHOST, port, protocol }),
+    directories,
+    opensControllerListeners: hasControllerListener(given),
+  }
+}

@@ -1,0 +1,46 @@
+import { CLOSE_CONNECTION, type HandlerResponse } from '../../../network/handler.js'
+import type { Exchange, Proceed, RequestInterceptor } from '../../../network/interceptor.js'
+import { ApiKey } from '../../../protocol/api-keys.js'
+
+/** Requests that create or fill topics and groups. Replication continues, because seeds need it. */
+const HELD_APIS: ReadonlySet<number> = new Set([
+  ApiKey.Metadata,
+  ApiKey.CreateTopics,
+  ApiKey.Produce,
+  ApiKey.FindCoordinator,
+  ApiKey.JoinGroup,
+  ApiKey.OffsetCommit,
+  ApiKey.OffsetFetch,
+  ApiKey.ConsumerGroupHeartbeat,
+  ApiKey.ShareGroupHeartbeat,
+  ApiKey.StreamsGroupHeartbeat,
+])
+/** Brokers that apply seeds at the same time must not wait for each other. */
+const BROKER_CLIENT_ID = /^broker-\d+-/
+
+/** Delays clients that connect before the declared topics and seeds exist. */
+export class StartupGate implements RequestInterceptor {
+  readonly isOrdering = true
+  #settle: (hasStarted: boolean) => void = () => {}
+  readonly #started = new Promise<boolean>((resolve) => {
+    this.#settle = resolve
+  })
+
+  intercept(
+    { context }: Exchange,
+    proceed: Proceed,
+  ): HandlerResponse<unknown> | Promise<HandlerResponse<unknown>> {
+    const isHeld = HELD_APIS.has(context.apiKey) && !BROKER_CLIENT_ID.test(context.clientId ?? '')
+    if (!isHeld) return proceed()
+    return this.#started.then((hasStarted) => (hasStarted ? proceed() : CLOSE_CONNECTION))
+  }
+
+  open(): void {
+    this.#settle(true)
+  }
+
+  /** Disconnects the waiting clients, so that they leave no topics behind after a failed startup. */
+  abort(): void {
+    this.#settle(false)
+  }
+}

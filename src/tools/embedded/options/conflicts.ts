@@ -1,0 +1,29 @@
+import { MAX_PORT } from '../../../env/net/address-text.js'
+import { keyProblem, type Problem } from '../../../util/key-path.js'
+import type { StartOptions } from './start-options.js'
+
+type RelatedOption = 'port' | 'brokers' | 'controlPort' | 'controlToken' | 'consolePort'
+
+/**
+ * Describes the first combination of options that cannot work, if there is one.
+ * @param nameOf returns the name by which the user knows an option, such as its flag
+ */
+export function findConflict(
+  options: Pick<StartOptions, RelatedOption>,
+  nameOf: (option: RelatedOption) => string = (option) => option,
+): Problem | undefined {
+  const { port = 0, brokers, controlPort, controlToken, consolePort } = options
+  if (controlToken !== undefined && controlPort === undefined) {
+    return keyProblem(nameOf('controlToken'), `requires ${nameOf('controlPort')}`)
+  }
+  if (brokers !== undefined && port + brokers - 1 > MAX_PORT) {
+    return keyProblem(nameOf('brokers'), `${brokers}: not enough ports from ${port} to ${MAX_PORT}`)
+  }
+  if (typeof consolePort === 'number' && controlPort !== undefined) {
+    return keyProblem(
+      nameOf('consolePort'),
+      `cannot be used with ${nameOf('controlPort')}, which serves the console`,
+    )
+  }
+  return undefined
+}

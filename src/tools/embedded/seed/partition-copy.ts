@@ -1,0 +1,56 @@
+// Writes batches to a log at their own offsets. Snapshots and clones both load their records this way.
+
+import { batchesOf, setPartitionLeaderEpoch } from '../../../protocol/records/index.js'
+import { completed } from '../../../util/completed.js'
+import type { LocalBrokers } from '../../diagnostics/local-broker.js'
+
+/** Replicas catch up within milliseconds, unless too few of them are available. */
+const REPLICATION_TIMEOUT_MS = 5000
+
+export interface PartitionCopy {
+  readonly topic: string
+  readonly partition: number
+  readonly logStartOffset: number
+  readonly endOffset: number
+  /** Buffers of whole batches, which the log takes over. */
+  readonly slices: Iterable<Buffer> | AsyncIterable<Buffer>
+}
+
+/** Appends the batches to existing topics, and waits until they are committed. @throws KafkaError */
+export async function loadPartitions(
+  running: LocalBrokers,
+  copies: readonly PartitionCopy[],
+): Promise<void> {
+  for (const copy of copies) await append(running, copy)
+  await Promise.all(copies.map((copy) => commit(running, copy)))
+}
+
+/** Records keep their offsets and timestamps, and get the new leader epoch. */
+async function append(running: LocalBrokers, copy: PartitionCopy): Promise<void> {
+  const partition = running.partition(copy.topic, copy.partition)
+  const { log } = partition
+  let isEmpty = true
+  for await (const batches of copy.slices) {
+    isEmpty = false
+    for (const at of batchesOf(batches)) setPartitionLeaderEpoch(batches, at, partition.leaderEpoch)
+    await completed((done) => partition.appendWithOffsets(batches, done))
+  }
+  if (isEmpty && copy.endOffset > log.logEndOffset) {
+    await completed((done) => log.truncateFullyAndStartAt(copy.endOffset, done))
+    log.updateHighWatermark(copy.endOffset)
+  }
+}
+
+/** The log start offset cannot advance into the appended records before they are committed. */
+async function commit(running: LocalBrokers, copy: PartitionCopy): Promise<void> {
+  const partition = running.partition(copy.topic, copy.partition)
+  const { log } = partition
+  const { replicas } = running.each.find(
+    ({ logs }) => logs.log(copy.topic, copy.partition) === log,
+  )!
+  // Ignore a timeout, so that a cluster that a test has left broken can still be reset.
+  await new Promise((resolve) => {
+    replicas.whenCommitted(partition, log.logEndOffset, REPLICATION_TIMEOUT_MS, resolve)
+  })
+  if (copy.logStartOffset > log.logStartOffset) log.advanceLogStartOffset(copy.logStartOffset)
+}

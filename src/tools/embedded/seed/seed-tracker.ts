@@ -1,0 +1,178 @@
+import { ConfigResourceType } from '../../../metadata/config/resource.js'
+import type { LocalBrokers } from '../../diagnostics/local-broker.js'
+import { DeclaredState, type DeclaredTopic } from './declared-state.js'
+import type { LoadedSeed } from './loaded-seed.js'
+import {
+  type SeededRecords,
+  type SeededSubject,
+  type SeededTopic,
+  type SeedHistory,
+  SeedRecord,
+} from './seed-record.js'
+
+/** The names that a broker had before its startup seeds were applied. */
+export interface ExistingNames {
+  readonly groups: ReadonlySet<string>
+  readonly subjects: ReadonlySet<string>
+}
+
+/** Writes the history of startup seeds. A change is recorded first, so that an interruption cannot hide it. */
+export class SeedTracker {
+  readonly #declared: DeclaredState
+  readonly #history: SeedHistory
+  /** The topics whose records this start writes. */
+  readonly #loading = new Set<string>()
+
+  constructor(
+    private readonly running: LocalBrokers,
+    private readonly record: SeedRecord,
+    seeds: readonly LoadedSeed[],
+  ) {
+    this.#declared = new DeclaredState(seeds)
+    this.#history = openHistory(record, running)
+  }
+
+  /** Records the changes that the seeds are about to make. @throws DiskError */
+  begin(existing: ExistingNames): void {
+    const { topics, subjects, groups } = this.#history
+    for (const [name, declared] of this.#declared.topics) {
+      const topic = topics.get(name) ?? this.#newTopic(name, declared)
+      topics.set(name, topic)
+      const others = topic.configs.filter(([key, value]) => declared.configs.get(key) !== value)
+      topic.configs = [...others, ...declared.configs]
+      if (hasHadRecords(this.running, name)) continue
+      const { digest } = declared
+      topic.records =
+        digest === undefined ? undefined : { digest, isComplete: false, firstOffsets: [] }
+      this.#loading.add(name)
+    }
+    for (const [name, declared] of this.#declared.subjects) {
+      const earlier = subjects.get(name)
+      const compatibility = declared.compatibility ?? earlier?.compatibility
+      const progress = subjectProgress(existing.subjects.has(name), earlier, declared.digest)
+      subjects.set(name, { ...progress, compatibility })
+    }
+    for (const [id, digest] of this.#declared.groups) {
+      if (!existing.groups.has(id) || !groups.has(id)) groups.set(id, digest)
+    }
+    this.record.save()
+  }
+
+  /**
+   * Marks the topics that no later seed names as complete.
+   * @param skipped the topics whose records were not written
+   * @throws DiskError
+   */
+  finish(seed: LoadedSeed, skipped: readonly string[], nowMs: number): void {
+    for (const name of skipped) {
+      if (this.#loading.delete(name)) this.#history.topics.get(name)!.records = undefined
+    }
+    for (const name of Object.keys(seed.topics ?? {})) {
+      if (!this.#loading.has(name) || this.#declared.topics.get(name)!.lastSeed !== seed) continue
+      const topic = this.#history.topics.get(name)!
+      topic.id = this.running.services.metadata.topicsByName.get(name)?.id
+      if (topic.records === undefined) continue
+      topic.records.isComplete = true
+      topic.records.writtenMs = nowMs
+      topic.records.firstOffsets = firstOffsetsOf(this.running, name)
+    }
+    this.record.save()
+  }
+
+  #newTopic(name: string, { partitions, digest }: DeclaredTopic): SeededTopic {
+    const { metadata, config } = this.running.services
+    const existing = metadata.topicsByName.get(name)
+    const topic = {
+      id: existing?.id,
+      partitions: partitions ?? config.current.get('num.partitions'),
+      replicas: config.current.get('default.replication.factor'),
+      configs: [],
+    }
+    if (existing === undefined) return topic
+    if (!this.#history.olderTopicIds.includes(existing.id)) {
+      return { ...topic, partitions: existing.partitions.size }
+    }
+    if (digest === undefined) return topic
+    // Assume that this seed wrote the records. If all are gone, so are the seed's.
+    const isEmpty = firstOffsetsOf(this.running, name).length === 0
+    const emptied = isEmpty ? partitionsOf(this.running, name) : []
+    return {
+      ...topic,
+      records: { digest, isComplete: true, firstOffsets: emptied.map((index) => [index, 0]) },
+    }
+  }
+}
+
+/** Marks a subject of which no version is known to come from a seed. */
+const NO_VERSION = 0
+
+/** Returns what is known about a subject before the seed with this digest is applied. */
+function subjectProgress(
+  exists: boolean,
+  earlier: SeededSubject | undefined,
+  digest: string | undefined,
+): SeededSubject {
+  // Any version of a new subject comes from this seed.
+  if (!exists) return { version: undefined, digest, isPending: true }
+  // The latest version can be from the interrupted start, whose seed is unknown.
+  if (earlier?.isPending) return { version: undefined, digest: undefined, isPending: true }
+  return {
+    version: earlier?.version ?? NO_VERSION,
+    digest: earlier?.digest,
+    isPending: earlier?.digest !== digest,
+  }
+}
+
+/** Returns a record's history without the topics and configs that no longer exist, or starts one. */
+export function openHistory(record: SeedRecord, running: LocalBrokers): SeedHistory {
+  const { metadata } = running.services
+  record.history ??= {
+    olderTopicIds: [...metadata.topicsByName.values()]
+      .filter(({ name }) => hasHadRecords(running, name))
+      .map(({ id }) => id),
+    topics: new Map(),
+    subjects: new Map(),
+    groups: new Map(),
+  }
+  const { topics } = record.history
+  for (const [name, topic] of topics) {
+    const id = metadata.topicsByName.get(name)?.id
+    topic.id ??= id
+    if (id === undefined || id !== topic.id) topics.delete(name)
+    const configs = metadata.configs(ConfigResourceType.TOPIC, name)
+    topic.configs = topic.configs.filter(([key, value]) => configs.get(key) === value)
+  }
+  return record.history
+}
+
+/** Updates the history after a reset, which gives the seeded records new topic ids or offsets. */
+export function trackRestoredTopics(running: LocalBrokers): void {
+  const record = new SeedRecord(running)
+  if (record.history === undefined) return
+  for (const [name, topic] of record.history.topics) {
+    topic.id = running.services.metadata.topicsByName.get(name)?.id ?? topic.id
+    const restored = new Map(firstOffsetsOf(running, name))
+    if (topic.records === undefined) continue
+    topic.records.firstOffsets = topic.records.firstOffsets.map(([partition, offset]) => [
+      partition,
+      restored.get(partition) ?? offset,
+    ])
+  }
+  record.save()
+}
+
+const partitionsOf = ({ services }: LocalBrokers, topic: string): number[] => [
+  ...(services.metadata.topicsByName.get(topic)?.partitions.keys() ?? []),
+]
+
+export const hasHadRecords = (running: LocalBrokers, topic: string): boolean =>
+  partitionsOf(running, topic).some((index) => (running.log(topic, index)?.logEndOffset ?? 0) > 0)
+
+function firstOffsetsOf(running: LocalBrokers, topic: string): SeededRecords['firstOffsets'] {
+  const offsets: SeededRecords['firstOffsets'] = []
+  for (const index of partitionsOf(running, topic)) {
+    const log = running.log(topic, index)
+    if (log && log.logEndOffset > log.logStartOffset) offsets.push([index, log.logStartOffset])
+  }
+  return offsets
+}

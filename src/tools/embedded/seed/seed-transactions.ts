@@ -1,0 +1,123 @@
+import { isRetriable, retry } from '../../../client/retry.js'
+import { ErrorCode, errorName, KafkaError } from '../../../protocol/errors.js'
+import { incrementSequence } from '../../../protocol/records/batch.js'
+import {
+  AddPartitionsToTxnRequest,
+  AddPartitionsToTxnResponse,
+} from '../../../protocol/schema/add-partitions-to-txn.js'
+import { EndTxnRequest, EndTxnResponse } from '../../../protocol/schema/end-txn.js'
+import { Admin } from '../../admin/admin.js'
+import type { LocalBrokers } from '../../diagnostics/local-broker.js'
+import { PackedRecords, type PreparedRecord } from '../../record-io/write/packed-records.js'
+import { Partitioner, type TargetTopic, TopicWriter } from '../../record-io/write/topic-writer.js'
+import type { SeededTransaction } from './seed.js'
+
+/** The last versions with which a producer adds partitions itself and keeps its epoch (KIP-890). */
+const ADD_PARTITIONS_VERSION = 3
+const END_TXN_VERSION = 3
+const RETRY_TIMEOUT_MS = 10_000
+const RETRY_BACKOFF_MS = 5
+
+/** Consecutive records of a topic that have the same `transaction`. */
+export interface RecordRun {
+  readonly topic: TargetTopic
+  readonly transaction: SeededTransaction | undefined
+  readonly records: PreparedRecord[]
+}
+
+/** Splits a topic's records into runs, and fixes their partitions. */
+export function runsOf(
+  topic: TargetTopic,
+  records: readonly PreparedRecord[],
+  transactionOf: (index: number) => SeededTransaction | undefined,
+): RecordRun[] {
+  const runs: RecordRun[] = []
+  const partitioner = new Partitioner(topic.partitions)
+  const packed = PackedRecords.of(records)
+  for (const [index, record] of records.entries()) {
+    const transaction = transactionOf(index)
+    if (index === 0 || runs.at(-1)!.transaction !== transaction) {
+      runs.push({ topic, transaction, records: [] })
+    }
+    runs.at(-1)!.records.push({ ...record, partition: partitioner.partitionOf(packed, index) })
+  }
+  return runs
+}
+
+/** Writes seeded records in transactions, as a transactional producer would. */
+export class TransactionWriter {
+  readonly #admin: Admin
+
+  /** @param nowMs supplies missing timestamps */
+  constructor(
+    private readonly running: LocalBrokers,
+    private readonly nowMs: () => number,
+  ) {
+    this.#admin = new Admin(() => running)
+  }
+
+  /** @throws KafkaError */
+  async write({ topic, transaction, records }: RecordRun): Promise<void> {
+    const { running, nowMs } = this
+    if (transaction === undefined) {
+      await new TopicWriter(running, topic, nowMs).writeAll(PackedRecords.of(records))
+      return
+    }
+    const transactionalId = transaction === 'open' ? openIdOf(topic.name) : 'samsa-seed'
+    const { producerId, producerEpoch } = await this.#init(transactionalId)
+    const coordinator = () => running.coordinator('transaction', transactionalId)
+    const partitions = [...new Set(records.map(({ partition }) => partition!))]
+    const added = await coordinator().send(
+      AddPartitionsToTxnRequest,
+      AddPartitionsToTxnResponse,
+      ADD_PARTITIONS_VERSION,
+      {
+        v3AndBelowTransactionalId: transactionalId,
+        v3AndBelowProducerId: producerId,
+        v3AndBelowProducerEpoch: producerEpoch,
+        v3AndBelowTopics: [{ name: topic.name, partitions }],
+      },
+    )
+    const results = added.resultsByTopicV3AndBelow.flatMap((each) => each.resultsByPartition)
+    for (const { partitionErrorCode } of results) requireNone(partitionErrorCode, topic.name)
+    const sequences = new Map<number, number>()
+    await new TopicWriter(running, { ...topic, transactionalId }, nowMs, (_, partition, count) => {
+      const baseSequence = sequences.get(partition) ?? 0
+      sequences.set(partition, incrementSequence(baseSequence, count))
+      return { producerId, producerEpoch, baseSequence, transactional: true }
+    }).writeAll(PackedRecords.of(records))
+    if (transaction === 'open') return
+    const end = {
+      transactionalId,
+      producerId,
+      producerEpoch,
+      committed: transaction === 'committed',
+    }
+    const ended = await coordinator().send(EndTxnRequest, EndTxnResponse, END_TXN_VERSION, end)
+    requireNone(ended.errorCode, topic.name)
+    // This succeeds only once the markers are written.
+    await this.#init(transactionalId)
+  }
+
+  /** Aborts an open run, if it is still open. */
+  async abort({ topic }: RecordRun): Promise<void> {
+    await this.#init(openIdOf(topic.name))
+  }
+
+  #init(transactionalId: string): ReturnType<Admin['initProducerId']> {
+    const { config, clocks } = this.running.services
+    const timeoutMs = config.current.get('transaction.max.timeout.ms')
+    return retry(() => this.#admin.initProducerId(transactionalId, timeoutMs), isRetriable, {
+      clock: clocks.pacing,
+      timeoutMs: RETRY_TIMEOUT_MS,
+      backoffMs: RETRY_BACKOFF_MS,
+    })
+  }
+}
+
+const openIdOf = (topic: string): string => `samsa-seed-${topic}`
+
+function requireNone(errorCode: number, topic: string): void {
+  if (errorCode === ErrorCode.NONE) return
+  throw new KafkaError(errorCode as ErrorCode, `transaction in ${topic}: ${errorName(errorCode)}`)
+}

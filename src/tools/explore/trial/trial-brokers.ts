@@ -1,0 +1,74 @@
+import { type Logger, silentLogger } from '../../../env/logger.js'
+import type { ConsoleLoader } from '../../embedded/control/context.js'
+import { TestBroker } from '../../embedded/embedded-broker.js'
+import { TestCluster } from '../../embedded/embedded-cluster.js'
+import type { BrokerOptions } from '../../embedded/options/start-options.js'
+import type { ExploreOptions } from '../exploration.js'
+import { needsCluster, type Plan } from '../planning/plan.js'
+import { SERVICE_LISTENER } from './probe.js'
+
+export const PARTITION_FACTOR = 3
+export const IDLE_WAIT = 'samsa.fetch.idle.wait.ms'
+const MAX_WARNINGS = 10
+/** Members of consumer groups (KIP-848) learn of a rebalance only from a heartbeat. */
+const CONFIG = {
+  'group.consumer.heartbeat.interval.ms': '500',
+  'group.consumer.min.heartbeat.interval.ms': '500',
+}
+/**
+ * Lets consumers close and rejoin without waiting for a long poll, as in the profile `fast`. That profile's group
+ * settings would change which member or heartbeat a disturbance affects.
+ */
+const SHORT_FETCHES = { [IDLE_WAIT]: '25' }
+/** A busy machine must not cause elections that are not in the plan, and replicas must follow a move quickly. */
+const CLUSTER_CONFIG = {
+  'broker.session.timeout.ms': '30000',
+  'controller.quorum.request.timeout.ms': '10000',
+  'replica.lag.time.max.ms': '30000',
+  'replica.fetch.wait.max.ms': '100',
+}
+
+/**
+ * Starts the broker or cluster of a trial. The second endpoint is the service's.
+ * @param warnings receives the warnings in the brokers' log
+ */
+export function startBrokers(
+  {
+    run,
+    port = 0,
+    profile,
+    config: given,
+  }: Pick<ExploreOptions, 'run' | 'port' | 'profile' | 'config'>,
+  plan: Plan,
+  loadConsole: ConsoleLoader,
+  warnings: Set<string>,
+): Promise<TestBroker | TestCluster> {
+  const warn: Logger['warn'] = ({ reason }, message) => {
+    if (warnings.size < MAX_WARNINGS) warnings.add(reason ? `${message}: ${reason}` : message)
+  }
+  const logger = { ...silentLogger, warn, error: warn }
+  const options: BrokerOptions = {
+    profile: profile ?? 'test',
+    controlPort: 0,
+    schemaRegistry: true,
+    logger,
+  }
+  const config: Record<string, string> = { ...CONFIG, ...(profile ? {} : SHORT_FETCHES), ...given }
+  if (plan.some(({ kind }) => kind === 'partitions')) {
+    config['num.partitions'] = `${PARTITION_FACTOR * Number(config['num.partitions'] ?? 1)}`
+  }
+  const [testPort, servicePort] = run === undefined ? [port, 0] : [0, port]
+  if (plan.some(needsCluster)) {
+    return TestCluster.start(
+      { ...options, config: { ...CLUSTER_CONFIG, ...config } },
+      loadConsole,
+      {
+        ports: [testPort, 0, 0],
+        extraListener: { name: SERVICE_LISTENER, port: servicePort },
+      },
+    )
+  }
+  config.listeners = `PLAINTEXT://localhost:${testPort},${SERVICE_LISTENER}://localhost:${servicePort}`
+  config['listener.security.protocol.map'] = `PLAINTEXT:PLAINTEXT,${SERVICE_LISTENER}:PLAINTEXT`
+  return TestBroker.start({ ...options, config }, loadConsole)
+}

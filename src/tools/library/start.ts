@@ -1,0 +1,74 @@
+import { warnProcess } from '../../env/logger.js'
+import { useRealTimers } from '../../env/time/machine-time.js'
+import { requireTicks } from '../../env/time/require-ticks.js'
+import { StallWatch } from '../../env/time/stall-watch.js'
+import { loadConsole } from '../console/load-console.js'
+import type { RunningBroker } from '../embedded/api/running-broker.js'
+import type { RunningCluster } from '../embedded/api/running-cluster.js'
+import { TestBroker } from '../embedded/embedded-broker.js'
+import { TestCluster } from '../embedded/embedded-cluster.js'
+import { isUnused, protectDirectory } from '../embedded/nodes/data-protection.js'
+import { checkClusterOptions, checkOptions } from '../embedded/options/check-options.js'
+import { refuseMisspeltSetting } from '../embedded/options/setting-names.js'
+import type { BrokerOptions, ClusterOptions } from '../embedded/options/start-options.js'
+import { joinExploration } from '../explore/trial/join.js'
+import { withProject } from './project-options.js'
+
+/**
+ * Starts a broker in this process, listening on 127.0.0.1 and ::1. Resolves when clients can connect.
+ * Any number of brokers can run at the same time; each forms its own cluster.
+ *
+ *     const broker = await startBroker()
+ *     const kafka = new Kafka(broker.clients.kafkajs())
+ *     await broker.close()
+ *
+ * @throws Error if a port is in use, an option is invalid, or the directory belongs to another broker
+ */
+export async function startBroker(options: BrokerOptions = {}): Promise<RunningBroker> {
+  checkOptions(options)
+  // A single broker needs no timeout to start.
+  const warning = useRealTimers(false)
+  if (warning !== undefined) warnProcess(warning)
+  return startInProcess(options, 'broker', (all) => TestBroker.start(all, loadConsole))
+}
+
+/**
+ * Starts a cluster in this process, with one port per broker. Resolves when clients can connect. Any
+ * broker can serve as the bootstrap server.
+ *
+ *     const cluster = await startCluster({ brokers: 3 })
+ *     await cluster.leaderOf('orders', 0)?.stop()
+ *     await cluster.close()
+ *
+ * @throws Error in the same cases as {@link startBroker}
+ */
+export async function startCluster(options: ClusterOptions = {}): Promise<RunningCluster> {
+  checkClusterOptions(options)
+  useRealTimers()
+  return startInProcess(options, 'cluster', (all) => TestCluster.start(all, loadConsole))
+}
+
+async function startInProcess<T extends TestBroker | TestCluster>(
+  given: ClusterOptions,
+  kind: 'broker' | 'cluster',
+  start: (options: ClusterOptions) => Promise<T>,
+): Promise<T> {
+  for (const name of Object.keys(given.config ?? {}))
+    refuseMisspeltSetting(name, given.asVersion, `config.${name}: `)
+  // Jest's --detectOpenHandles can trace a handle to the test only if it is created before the first await.
+  const stalls = new StallWatch()
+  try {
+    await requireTicks()
+    const options = await withProject(given, kind)
+    const { directory, tls, users, iamUsers } = options
+    const isNew = directory !== undefined && isUnused(directory)
+    const brokers = await start(options)
+    if (isNew) protectDirectory(directory, Boolean(tls || users || iamUsers))
+    brokers.watchStalls(stalls)
+    brokers.isolated.onStart = joinExploration
+    return await joinExploration(brokers)
+  } catch (error) {
+    stalls.close()
+    throw error
+  }
+}

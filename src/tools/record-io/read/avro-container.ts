@@ -1,0 +1,244 @@
+import CRC32 from 'crc-32'
+import { yieldToEventLoop } from '../../../env/time/scheduler.js'
+import { inflateRawSync } from '../../../env/zlib.js'
+import { CompressionType, decompress } from '../../../protocol/records/index.js'
+import { TooLargeError } from '../../../protocol/records/record-error.js'
+import { exceedsMaxOutput } from '../../../protocol/records/zlib-stream.js'
+import type { Json } from '../../../util/json.js'
+import { SizeLimitError } from '../../../util/text.js'
+import { type DecodedPrefix, decodePrefix, skipPrefix } from '../../schema-registry/avro/decode.js'
+import { SchemaParser } from '../../schema-registry/avro/parse.js'
+import { toPayload } from '../../schema-registry/avro/payload.js'
+import type { Schema } from '../../schema-registry/avro/schema.js'
+import { DEFAULT_LIMITS, MIB, requireFileSize, requireRowValues } from './read-limits.js'
+
+const MAGIC_BYTES = 4
+const SYNC_BYTES = 16
+const MAX_BLOCK_ROWS = 10_000_000
+/** Limits the rows of a file that take no bytes, because its size does not. */
+const MAX_EMPTY_ROWS = 100_000
+/** The number of bytes, decoded values and characters of names after which a chunk ends. */
+const CHUNK_SIZE = 64 * 1024
+const MAX_PREVIEW_VALUES = 20_000
+
+const CODECS = new Map<string, (block: Buffer, maxBytes: number) => Buffer>([
+  ['null', (block) => block],
+  ['deflate', (block, maxBytes) => inflateRawSync(block, { maxOutputLength: maxBytes })],
+  ['snappy', checkedSnappy],
+  ['zstandard', (block, maxBytes) => decompress(CompressionType.ZSTD, block, maxBytes)],
+])
+
+/** The rows whose JSON is needed. The others are only checked. */
+export type DecodedRows = 'all' | 'preview' | 'none'
+
+type Row = Omit<DecodedPrefix, 'json'> & { readonly json?: Json }
+
+export interface AvroValue {
+  /** The 1-based position in the file. */
+  readonly number: number
+  /** Undefined if the row was not decoded. */
+  readonly json: Json | undefined
+  /** The data that follows the schema id in a record. */
+  readonly bytes: Buffer
+  readonly schema: string
+}
+
+/**
+ * Reads an Avro object container file, one block at a time.
+ *
+ * @param isForRegistry whether its schema must be valid for a registration
+ * @throws TypeError
+ */
+export async function* avroValues(
+  chunks: AsyncIterator<Uint8Array>,
+  isForRegistry: boolean,
+  decoded: DecodedRows,
+  limits = DEFAULT_LIMITS,
+): AsyncGenerator<AvroValue[]> {
+  const input = new ByteReader(chunks, limits.blockBytes)
+  let rows: RowReader | undefined
+  try {
+    const metadata = await readMetadata(input)
+    const sync = await input.take(SYNC_BYTES)
+    const [schema = '', codec = 'null'] = [metadata.get('avro.schema'), metadata.get('avro.codec')]
+    const inflate = CODECS.get(codec)
+    if (inflate === undefined) {
+      throw new Error(`the codec ${codec} is not supported; use ${[...CODECS.keys()].join(', ')}`)
+    }
+    requireRowValues(schema, 1, limits)
+    const parsed = new SchemaParser(false).parse(schema)
+    if (isForRegistry) requireRegistrable(schema)
+    rows = new RowReader(parsed, schema, limits.rowValues, decoded)
+    let bytes = 0
+    while (await input.has(1)) {
+      const [count, block] = [await input.long(), await input.sized()]
+      if (!sync.equals(await input.take(SYNC_BYTES))) throw new Error('invalid sync marker')
+      const data = inflate(block, limits.blockBytes)
+      bytes += data.length
+      requireFileSize(bytes, limits)
+      for (const values of rows.read(data, count)) {
+        yield values
+        await yieldToEventLoop()
+      }
+    }
+  } catch (error) {
+    const place = rows === undefined ? 'the Avro header' : `row ${rows.number}`
+    throw errorAt(place, error as Error, limits.blockBytes)
+  }
+}
+
+function errorAt(place: string, cause: Error, blockBytes: number): TypeError {
+  if (cause instanceof TooLargeError || exceedsMaxOutput(cause)) {
+    const problem = `the block exceeds the limit of ${blockBytes / MIB} MiB. If the file is not damaged, write it with smaller blocks`
+    return new SizeLimitError(`${place}: ${problem}`, { cause })
+  }
+  const message = `${place}: ${cause.message}`
+  return cause instanceof SizeLimitError
+    ? new SizeLimitError(message, { cause })
+    : new TypeError(message, { cause })
+}
+
+class RowReader {
+  /** The 1-based position of the next row. */
+  number = 1
+  #emptyRows = 0
+
+  constructor(
+    private readonly parsed: Schema,
+    private readonly schema: string,
+    private readonly maxValues: number,
+    private readonly decoded: DecodedRows,
+  ) {}
+
+  *read(block: Buffer, count: number): Generator<AvroValue[]> {
+    this.#checkCount(count, block.length)
+    const { parsed, schema } = this
+    const values: AvroValue[] = []
+    let rest = block
+    let size = 0
+    for (let i = 0; i < count; i++) {
+      const { json, length, valueCount, namesLength } = this.#firstRow(rest)
+      values.push({
+        number: this.number++,
+        json,
+        bytes: toPayload(parsed, rest.subarray(0, length)),
+        schema,
+      })
+      rest = rest.subarray(length)
+      size += length + valueCount + namesLength
+      if (size < CHUNK_SIZE) continue
+      size = 0
+      yield values.splice(0)
+    }
+    if (rest.length > 0) throw new Error(`the block has ${rest.length} trailing bytes`)
+    yield values
+  }
+
+  #firstRow(bytes: Buffer): Row {
+    if (this.decoded === 'all') return this.#decode(bytes)
+    const skipped = skipPrefix(this.parsed, bytes, this.maxValues)
+    if (this.decoded === 'none') return skipped
+    try {
+      return decodePrefix(this.parsed, bytes, MAX_PREVIEW_VALUES)
+    } catch {
+      // The row is valid, so it only exceeds a limit of the decoder.
+      return skipped
+    }
+  }
+
+  #decode(bytes: Buffer): Row {
+    try {
+      return decodePrefix(this.parsed, bytes, this.maxValues)
+    } catch (error) {
+      if (error instanceof SizeLimitError) {
+        error.message +=
+          '. To store the row without decoding it, run samsa import without --key-field, --timestamp-field, --value-subject and --skip-schemas'
+      }
+      throw error
+    }
+  }
+
+  #checkCount(count: number, bytes: number): void {
+    const declared = `the block declares ${count} rows`
+    if (count < 0) throw new Error(`${declared}, so the file is damaged`)
+    if (count > MAX_BLOCK_ROWS) throw new Error(`${declared}, but the limit is ${MAX_BLOCK_ROWS}`)
+    this.#emptyRows += Math.max(0, count - bytes)
+    if (this.#emptyRows <= MAX_EMPTY_ROWS) return
+    throw new Error(
+      `${declared} in ${bytes} bytes, but a file may have only ${MAX_EMPTY_ROWS} empty rows`,
+    )
+  }
+}
+
+function requireRegistrable(schema: string): void {
+  try {
+    new SchemaParser(true).parse(schema)
+  } catch (error) {
+    throw new Error(
+      `the schema cannot be registered: ${(error as Error).message}. To load the rows as JSON, use samsa import --skip-schemas`,
+    )
+  }
+}
+
+async function readMetadata(input: ByteReader): Promise<Map<string, string>> {
+  await input.take(MAGIC_BYTES)
+  const metadata = new Map<string, string>()
+  for (let count = await input.long(); count !== 0; count = await input.long()) {
+    // A size in bytes follows a negative count.
+    if (count < 0) await input.long()
+    for (let i = 0; i < Math.abs(count); i++) {
+      const [key, value] = [String(await input.sized()), await input.sized()]
+      if (key === 'avro.schema' || key === 'avro.codec') metadata.set(key, String(value))
+    }
+  }
+  return metadata
+}
+
+function checkedSnappy(block: Buffer, maxBytes: number): Buffer {
+  const data = decompress(CompressionType.SNAPPY, block.subarray(0, -4), maxBytes)
+  if (CRC32.buf(data) === block.readInt32BE(block.length - 4)) return data
+  throw new Error('the block has an invalid checksum')
+}
+
+class ByteReader {
+  #held: Buffer = Buffer.alloc(0)
+
+  constructor(
+    private readonly chunks: AsyncIterator<Uint8Array>,
+    private readonly maxBytes: number,
+  ) {}
+
+  async has(length: number): Promise<boolean> {
+    const parts: Uint8Array[] = [this.#held]
+    for (let size = this.#held.length; size < length; size += parts.at(-1)!.length) {
+      const { done, value } = await this.chunks.next()
+      if (done) return false
+      parts.push(value)
+    }
+    if (parts.length > 1) this.#held = Buffer.concat(parts)
+    return true
+  }
+
+  async take(length: number): Promise<Buffer> {
+    if (length > this.maxBytes) throw new TooLargeError(this.maxBytes)
+    if (length < 0) throw new Error(`invalid length ${length}`)
+    if (!(await this.has(length))) throw new Error('the file is truncated')
+    const taken = this.#held.subarray(0, length)
+    this.#held = this.#held.subarray(length)
+    return taken
+  }
+
+  async sized(): Promise<Buffer> {
+    return this.take(await this.long())
+  }
+
+  /** Reads a count or a length. */
+  async long(): Promise<number> {
+    for (let value = 0, shift = 0; shift < 35; shift += 7) {
+      const byte = (await this.take(1))[0]!
+      value += (byte & 0x7f) * 2 ** shift
+      if (byte < 0x80) return value % 2 === 0 ? value / 2 : -(value + 1) / 2
+    }
+    throw new Error('invalid count or length')
+  }
+}

@@ -1,0 +1,47 @@
+import { rechunk } from '../../../protocol/records/codec.js'
+import { crc32c } from '../../../protocol/records/crc32c.js'
+
+const BLOCK_BYTES = 256 * 1024
+
+type Read = () => AsyncIterable<Uint8Array>
+
+export class FileChangedError extends Error {
+  constructor() {
+    super(
+      'the file has changed since it was checked, and a resume token fits only its earlier content',
+    )
+  }
+}
+
+/**
+ * Returns a reader whose passes all yield the same bytes, so that an import writes only what it has checked.
+ * A pass omits the bytes that were appended after an earlier pass had reached the end.
+ *
+ * A pass throws FileChangedError instead of yielding a block that differs.
+ */
+export function repeatable(read: Read): Read {
+  /** Only the last block of the file is shorter than the others, and it may be empty. */
+  const seen: { readonly length: number; readonly checksum: number }[] = []
+  return async function* () {
+    let index = 0
+    for await (const block of blocksOf(read())) {
+      seen[index] ??= { length: block.length, checksum: crc32c(block) }
+      const { length, checksum } = seen[index++]!
+      const known = block.subarray(0, length)
+      if (known.length < length || crc32c(known) !== checksum) throw new FileChangedError()
+      yield known
+      if (length < BLOCK_BYTES) return
+    }
+  }
+}
+
+/** Yields blocks of a fixed size, and then an empty one. */
+async function* blocksOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer> {
+  yield* rechunk(buffersOf(chunks), BLOCK_BYTES)
+  yield Buffer.alloc(0)
+}
+
+async function* buffersOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer> {
+  for await (const { buffer, byteOffset, length } of chunks)
+    yield Buffer.from(buffer, byteOffset, length)
+}

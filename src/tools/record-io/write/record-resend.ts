@@ -1,0 +1,246 @@
+// Produces stored records again with their keys, values and headers.
+
+import type { TimeRange } from '../../cluster-client/consumer/time-range.js'
+import { knownTopic } from '../../cluster-client/metadata.js'
+import { BareLetters } from './bare-letters.js'
+import { originOf } from './dead-letter-headers.js'
+import type { IdempotentProducer } from './idempotent-producer.js'
+import type { TopicRows } from './packed-records.js'
+import { describeTarget, type ImportTopic, RecordImport, type SendBatch } from './record-import.js'
+import { RejectedRecordError } from './record-summary.js'
+import {
+  countTopic,
+  fixedPartition,
+  hasAttempts,
+  misplacedWarnings,
+  retryWarnings,
+  type TopicCount,
+} from './resend-rules.js'
+import type { ResendSelection, SelectedRecords } from './resend-selection.js'
+import {
+  requireSameSource,
+  type SelectedRange,
+  selectionOf,
+  sourceSuffix,
+  withoutSource,
+} from './resend-token.js'
+import { type NextTurn, RoundRobin, withoutRoundRobin } from './round-robin.js'
+import type { ValidationOptions } from './topic-validation.js'
+import { type ResumeAdvice, WriteProgress } from './write-progress.js'
+
+/** Records that have passed the checks of their target topics. */
+export interface ResendPlan {
+  readonly targets: readonly TopicCount[]
+  readonly warnings: readonly string[]
+  /** @throws KafkaError, which reports the records that were written */
+  write(producer: IdempotentProducer, advise: ResumeAdvice, guard?: SendBatch): Promise<void>
+}
+
+export interface ResendOptions extends ValidationOptions {
+  /** The target topic (default: each record's original topic). */
+  readonly to: string | undefined
+  /** The token from the error of an earlier attempt. */
+  readonly resume: string | undefined
+  /** Whether the same options could later select other offsets, so that a token must list these. */
+  readonly canSelectionMove?: boolean
+  /** The range against which the records were tested, for the token. */
+  readonly times?: TimeRange | undefined
+  readonly nowMs: () => number
+}
+
+/** A record for which the caller must specify the target topic. */
+export class NoOriginError extends TypeError {}
+
+/**
+ * Checks all records without writing any.
+ *
+ * @throws TypeError if a record has no target, KafkaError if a topic is missing or would reject a record
+ */
+export const planResend = (
+  selection: ResendSelection,
+  options: ResendOptions,
+): Promise<ResendPlan> => new RecordResend(selection, options).plan()
+
+/** The steps of a resend. Each is a pass over the selection. */
+class RecordResend {
+  /** The offsets from the first to the last selected record, by partition. */
+  readonly #ranges = new Map<number, { partition: number; from: number; to: number }>()
+  /** The only offsets to resend, if the resume token has fixed them. */
+  readonly #fixedRanges: ReadonlyMap<number, SelectedRange> | undefined
+  readonly #topics = new Map<string, ImportTopic>()
+  readonly #bareLetters: BareLetters
+  readonly #roundRobin: RoundRobin
+  #mayHaveChoices = false
+  /** The number of unwritten records that count their attempts, as of the last pass. */
+  #retryCount = 0
+  /** The number of records whose original partition does not exist in their topic. */
+  #misplacedCount = 0
+
+  constructor(
+    private readonly selection: ResendSelection,
+    private readonly options: ResendOptions,
+  ) {
+    const first = selectionOf(options.resume)
+    if (first?.isFixed)
+      this.#fixedRanges = new Map(first.ranges.map((each) => [each.partition, each]))
+    this.#bareLetters = new BareLetters(selection.sourceTopic)
+    this.#roundRobin = new RoundRobin(withoutSource(options.resume))
+  }
+
+  async plan(): Promise<ResendPlan> {
+    const { brokers, to, times, resume, canSelectionMove, nowMs } = this.options
+    const { sourceTopic } = this.selection
+    const topics = this.#topics
+    for (const topic of await this.#survey())
+      topics.set(topic, await describeTarget(brokers, topic))
+    const startProgress = () =>
+      new WriteProgress(sourceTopic, topics, withoutRoundRobin(withoutSource(resume)))
+    const earlier = startProgress()
+    const { topicId } = await knownTopic(brokers, sourceTopic)
+    requireSameSource(resume, topicId)
+    // A resend to its own source would select its copies in the next attempt.
+    const isFixed = canSelectionMove || topics.has(sourceTopic)
+    const ranges = [...this.#ranges.values()]
+    const source = sourceSuffix(topicId, selectionOf(resume) ?? { ranges, isFixed, times })
+    const restoreWarnings = await this.#bareLetters.readOriginals(brokers, to)
+    await this.#countChoices()
+    const input = await RecordImport.readPacked(() => this.#unwritten(earlier))
+    const lastWarnings = [
+      ...misplacedWarnings(this.#misplacedCount),
+      ...retryWarnings(this.#retryCount),
+    ]
+    const warnings = [...restoreWarnings, ...(await this.#check(input)), ...lastWarnings]
+    const write: ResendPlan['write'] = async (producer, advise, guard) => {
+      const identify = producer.identify.bind(producer)
+      await input.reportingProgress(
+        () => input.write({ brokers, topics, nowMs, identify, progress: startProgress(), guard }),
+        (token) => advise(token + this.#roundRobin.tokenSuffix + source),
+      )
+    }
+    const counts = [...input.summaries].map(([topic, { count }]) => ({ topic, count }))
+    return {
+      targets: to === undefined ? counts : [{ topic: to, count: input.count }],
+      warnings,
+      write,
+    }
+  }
+
+  #isSelected(source: number, offset: number): boolean {
+    if (this.#fixedRanges === undefined) return true
+    const range = this.#fixedRanges.get(source)
+    return range !== undefined && range.from <= offset && offset < range.to
+  }
+
+  /** Finds the ranges and the bare letters. @returns the target topics */
+  async #survey(): Promise<Iterable<string>> {
+    const { to } = this.options
+    const origins = new Map<string, number>()
+    for await (const selected of this.selection.read()) {
+      const { records } = selected
+      for (let row = 0; row < records.count; row++) {
+        const partition = records.sourceOf(row)!
+        const offset = records.positionOf(row)
+        if (!this.#isSelected(partition, offset)) continue
+        const range = this.#ranges.get(partition)
+        if (range === undefined)
+          this.#ranges.set(partition, { partition, from: offset, to: offset + 1 })
+        else range.to = offset + 1
+        this.#mayHaveChoices ||= !records.hasKey(row)
+        const origin = selected.originOf(row)
+        if (origin !== undefined) {
+          countTopic(origins, origin.topic)
+          this.#bareLetters.add(selected, row, origin)
+        } else if (to === undefined) {
+          throw new NoOriginError(`${records.placeOf(row)} has no header with its original topic`)
+        }
+      }
+    }
+    return to === undefined ? origins.keys() : [to]
+  }
+
+  /** Counts the records that may go to any partition. @throws TypeError if the resume token does not fit */
+  async #countChoices(): Promise<void> {
+    const count: NextTurn = (topic, source, offset) => {
+      this.#roundRobin.add(topic, source, offset)
+      return 0
+    }
+    if (this.#mayHaveChoices) {
+      for await (const each of this.selection.read())
+        this.#route(this.#bareLetters.restored(each), count)
+    }
+    this.#roundRobin.check()
+  }
+
+  async *#unwritten(earlier: WriteProgress): AsyncGenerator<TopicRows> {
+    const nextTurn = this.#roundRobin.turns()
+    this.#retryCount = 0
+    this.#misplacedCount = 0
+    for await (const each of this.selection.read()) {
+      const selected = this.#bareLetters.restored(each)
+      for (const [topic, rows] of this.#route(selected, nextTurn, earlier)) {
+        yield { topic, records: selected.records, rows }
+      }
+    }
+  }
+
+  /** Sets the target partitions. @returns the rows that remain to be written, by topic */
+  #route(
+    selected: SelectedRecords,
+    nextTurn: NextTurn,
+    earlier?: WriteProgress,
+  ): Map<string, number[]> {
+    const { records } = selected
+    const byTopic = new Map<string, number[]>()
+    for (let row = 0; row < records.count; row++) {
+      const source = records.sourceOf(row)!
+      const offset = records.positionOf(row)
+      if (!this.#isSelected(source, offset)) continue
+      const letter = selected.letterAt(row)
+      const origin = letter && originOf(letter.headers)
+      const topic = this.options.to ?? origin!.topic
+      const { partitions } = this.#topics.get(topic)!
+      const fixed = fixedPartition(
+        records.partitionByKey(row, partitions),
+        origin,
+        topic,
+        partitions,
+      )
+      const partition = fixed ?? nextTurn(topic, source, offset) % partitions
+      if (earlier?.hasWritten(topic, partition, source, offset)) continue
+      records.setPartition(row, partition)
+      if (letter && hasAttempts(letter)) this.#retryCount++
+      if (origin?.topic === topic && (origin.partition ?? 0) >= partitions) this.#misplacedCount++
+      const rows = byTopic.get(topic)
+      if (rows === undefined) byTopic.set(topic, [row])
+      else rows.push(row)
+    }
+    return byTopic
+  }
+
+  /** @returns warnings @throws KafkaError, which explains how to omit the rejected record */
+  async #check(input: RecordImport): Promise<string[]> {
+    const { options } = this
+    try {
+      return [
+        ...input.check(this.#topics, options.nowMs()),
+        ...(await input.validate(this.#topics, options)),
+      ]
+    } catch (error) {
+      if (!(error instanceof RejectedRecordError) || this.selection.count === 1) throw error
+      const rejected = await this.#find(error.keyPath)
+      if (rejected === undefined) throw error
+      const { partition, offset } = rejected
+      error.message += `. To resend the other records, use a filter, or run samsa resend with --partition ${partition} --until ${offset}, then with --partition ${partition} --from ${offset + 1}, and with --partition N for any other partition`
+      throw error
+    }
+  }
+
+  async #find(place: string): Promise<{ partition: number; offset: number } | undefined> {
+    for await (const { records } of this.selection.read()) {
+      const row = records.rows().find((each) => records.placeOf(each) === place)
+      if (row !== undefined)
+        return { partition: records.sourceOf(row)!, offset: records.positionOf(row) }
+    }
+    return undefined
+  }
+}

@@ -1,0 +1,152 @@
+import type { Json } from '../../../util/json.js'
+import type { AvroForm, ExplainWork, RangeDecoder, Warn } from '../format.js'
+import { BinaryReader } from './binary-reader.js'
+import { compareSchemas, type Mismatch } from './compare.js'
+import { decodeField, decodeValue, validateValue } from './decode.js'
+import { encodeValue } from './encode.js'
+import { explainSchemas } from './explain.js'
+import { logicalTypeOf } from './logical-values.js'
+import { normaliseSchema } from './normalise.js'
+import { SchemaParser } from './parse.js'
+import { fromPayload, toPayload } from './payload.js'
+import { printSchema } from './print.js'
+import { AmbiguousField } from './resolution.js'
+import { resolveValue } from './resolve.js'
+import { isNamed, type Schema } from './schema.js'
+
+/** A schema text and the texts of its references, dependencies first. */
+interface Source {
+  readonly schema: string
+  readonly references: readonly { readonly schema: string }[]
+}
+
+/** Avro schemas, with the behavior of Apache Avro and Confluent Schema Registry. */
+export const avro = {
+  print(source: Source): string {
+    const { schema, known } = parse(source, true)
+    return printSchema(schema, known)
+  },
+
+  normalise(source: Source): string {
+    const { schema, known } = parse(source, true)
+    const { parser } = parseReferences(source, true)
+    return printSchema(parser.read(normaliseSchema(schema, new Set(known))), known)
+  },
+
+  compare(reader: Source, writer: Source) {
+    try {
+      return compareSchemas(parse(reader).schema, parse(writer).schema).map(describe)
+    } catch (error) {
+      if (!(error instanceof AmbiguousField)) throw error
+      return [{ errorType: 'AMBIGUOUS_FIELD', description: error.message }]
+    }
+  },
+
+  explain: ({ reader, writer, isReaderNew }: ExplainWork) =>
+    explainSchemas(parse(reader).schema, parse(writer).schema, isReaderNew),
+
+  present(source: Source, format: string): string | undefined {
+    return format === 'resolved' ? printSchema(parse(source).schema, new Set()) : undefined
+  },
+
+  /** @param bytes exactly one value; see `decodeValue` */
+  decode(source: Source, bytes: Buffer, { isAvroJson, isPlainAvro }: AvroForm = {}): Json {
+    const schema = parseOnce(source)
+    const binary = isPlainAvro ? bytes : fromPayload(schema, bytes)
+    return decodeValue(schema, new BinaryReader(binary), isAvroJson)
+  },
+
+  /** Decodes a payload that `decode` accepts, as a consumer with another schema does. */
+  resolve(reader: Source, writer: Source, payload: Buffer): Json {
+    const [wanted, given] = [parseOnce(reader), parseOnce(writer)]
+    const binary = resolveValue(wanted, given, fromPayload(given, payload))
+    return decodeValue(wanted, new BinaryReader(binary))
+  },
+
+  /** Returns undefined if the schema is no record, or has no such field. */
+  rangeDecoder(source: Source, fieldName?: string): RangeDecoder | undefined {
+    const schema = parseOnce(source)
+    if (schema.type !== 'record') return undefined
+    if (fieldName === undefined)
+      return (bytes, start, end) => decodeValue(schema, new BinaryReader(bytes, start, end))
+    const field = schema.fields.find(({ name }) => name === fieldName)
+    if (field === undefined) return undefined
+    return (bytes, start, end) => decodeField(schema, field, new BinaryReader(bytes, start, end))
+  },
+
+  /** Returns a function that throws if its bytes are not exactly one value of the schema. */
+  validator(source: Source): (bytes: Buffer) => void {
+    const schema = parseOnce(source)
+    return (bytes) => validateValue(schema, new BinaryReader(fromPayload(schema, bytes)))
+  },
+
+  /** Returns the full name of a record, enum or fixed type. */
+  fullName(source: Source): string | undefined {
+    const schema = parseOnce(source)
+    return isNamed(schema) ? schema.name.full : undefined
+  },
+
+  /** Returns the types that each field of a record accepts. Bytes are written as text, and so are `string`. */
+  fieldTypes(source: Source): Map<string, string[]> {
+    const typesOf = (schema: Schema): string[] => {
+      if (schema.type === 'union') return schema.branches.flatMap(typesOf)
+      const logical = logicalTypeOf(schema)
+      if (logical !== undefined && /^(decimal|date)$|time/.test(logical)) return [logical]
+      return [['bytes', 'fixed'].includes(schema.type) ? 'string' : schema.type]
+    }
+    const root = parseOnce(source)
+    return new Map(
+      root.type === 'record' ? root.fields.map(({ name, type }) => [name, typesOf(type)]) : [],
+    )
+  },
+
+  /** @param value in the form that `decode` returns; see `encodeValue` */
+  encode(source: Source, value: Json, warn?: Warn, isAvroJson = false): Buffer {
+    const schema = parseOnce(source)
+    return toPayload(schema, encodeValue(schema, value, warn, isAvroJson))
+  },
+}
+
+const parsed = new WeakMap<Source, Schema>()
+
+/** Caches the parsed schema, because consecutive values usually share it. */
+function parseOnce(source: Source): Schema {
+  const schema = parsed.get(source) ?? parse(source).schema
+  parsed.set(source, schema)
+  return schema
+}
+
+function parse(source: Source, isNew = false) {
+  const { parser, known } = parseReferences(source, isNew)
+  return { schema: parser.parse(source.schema), known }
+}
+
+/** @returns a parser that knows the referenced types, and their full names */
+function parseReferences({ references }: Source, isNew: boolean) {
+  const parser = new SchemaParser(isNew)
+  const types = references.map((reference) => parser.parse(reference.schema))
+  return { parser, known: new Set(types.filter(isNamed).map((type) => type.name.full)) }
+}
+
+function describe({ type, path, message }: Mismatch) {
+  return {
+    errorType: type,
+    description: DESCRIPTIONS[type](path || '/', message),
+    additionalInfo: message,
+  }
+}
+
+/** The description of each mismatch. `message` is Avro's detail text. */
+const DESCRIPTIONS: Record<Mismatch['type'], (path: string, message: string) => string> = {
+  NAME_MISMATCH: (path) => `The type at '${path}' has different names in the two schemas`,
+  FIXED_SIZE_MISMATCH: (path) =>
+    `The fixed type at '${path}' has a different size in the {reader} schema`,
+  MISSING_ENUM_SYMBOLS: (path) =>
+    `The enum at '${path}' in the {reader} schema lacks symbols that the data may contain`,
+  READER_FIELD_MISSING_DEFAULT_VALUE: (path, message) =>
+    `The field '${message}' at path '${path}' in the {reader} schema has no default value and is missing in the {writer} schema`,
+  TYPE_MISMATCH: (path) =>
+    `The type at '${path}' in the {reader} schema cannot read the type in the {writer} schema`,
+  MISSING_UNION_BRANCH: (path) =>
+    `At '${path}', the {reader} schema has no union branch for a type that the data may contain`,
+}

@@ -1,0 +1,117 @@
+/** JSON that retains the schema types of its values, so that filters need not infer them from text. */
+import { NANOS_PER_DAY, NANOS_PER_MS } from '../../../util/iso-8601.js'
+import {
+  buildJson,
+  isArray,
+  isObject,
+  type Json,
+  type JsonBuilder,
+  JsonNumber,
+  printJson,
+  quoted,
+} from '../../../util/json.js'
+import { shortestFloat } from './numbers.js'
+
+/** Avro's logical types for dates and times, whose values are numbers. */
+export type TemporalType =
+  'date' | `${'time' | 'timestamp' | 'local-timestamp'}-${'millis' | 'micros' | 'nanos'}`
+
+const UNIT_NANOS: Readonly<Record<string, bigint>> = {
+  millis: NANOS_PER_MS,
+  micros: 1000n,
+  nanos: 1n,
+}
+
+/** Returns the unit of a {@link TemporalType} in nanoseconds. */
+export const unitNanos = (type: string): bigint =>
+  UNIT_NANOS[type.slice(type.lastIndexOf('-') + 1)] ?? NANOS_PER_DAY
+
+/** `Timestamp` and `Duration` are the well-known Protobuf types, whose values are text. */
+export type ValueType =
+  'string' | 'number' | 'enum' | 'uuid' | 'Timestamp' | 'Duration' | TemporalType
+
+/** The names of a Protobuf message's fields, by their ProtoJSON names. */
+export type FieldAliases = ReadonlyMap<string, string>
+
+/** The types of the values in a JSON text, by their offset. */
+export type ValueTypes = ReadonlyMap<number, ValueType | 'branch' | FieldAliases>
+
+/** A string or number with its schema type. `text` is its JSON form. */
+export class TypedScalar extends JsonNumber {
+  constructor(
+    readonly type: ValueType,
+    readonly value: string | JsonNumber,
+  ) {
+    super(typeof value === 'string' ? quoted(value) : value.text)
+  }
+}
+
+/** A union value in Avro's JSON encoding: an object whose only key names the branch. */
+export class NamedBranch extends Map<string, Json> {}
+
+/** An object whose members a path can also select by other names. */
+export class AliasedObject extends Map<string, Json> {
+  constructor(
+    members: Iterable<readonly [string, Json]> | undefined,
+    readonly aliases: FieldAliases,
+  ) {
+    super(members)
+  }
+}
+
+export const withoutBranchName = (json: Json): Json =>
+  json instanceof NamedBranch ? [...json.values()][0]! : json
+
+/** Returns a string for an integer beyond 2^53, which many JSON parsers would round. */
+export function integerJson(value: bigint | number, type: ValueType = 'number'): Json {
+  const text = String(value)
+  return new TypedScalar(type, Number.isSafeInteger(Number(value)) ? new JsonNumber(text) : text)
+}
+
+/** Returns the shortest decimal that identifies the value, or a string for NaN and the infinities. */
+export function floatJson(value: number, type: 'float' | 'double'): Json {
+  if (!Number.isFinite(value)) return new TypedScalar('number', String(value))
+  if (Object.is(value, -0)) return new JsonNumber('-0.0')
+  return new JsonNumber(String(type === 'float' ? shortestFloat(value) : value))
+}
+
+/** Returns the types of the values in `printJson(root)`. */
+export function valueTypes(root: Json): ValueTypes {
+  const types = new Map<number, ValueType | 'branch' | FieldAliases>()
+  const visit = (json: Json, start: number): number => {
+    if (json instanceof TypedScalar) types.set(start, json.type)
+    if (json instanceof NamedBranch) types.set(start, 'branch')
+    if (json instanceof AliasedObject) types.set(start, json.aliases)
+    if (!isArray(json) && !isObject(json)) return start + printJson(json).length
+    let end = start
+    for (const [key, member] of json.entries()) {
+      // A bracket or comma precedes each member, and a colon follows its key.
+      end = visit(member, end + 1 + (typeof key === 'string' ? printJson(key).length + 1 : 0))
+    }
+    return Math.max(end, start + 1) + 1
+  }
+  visit(root, 0)
+  return types
+}
+
+/** Parses a text and restores the types of its values. @throws JsonError */
+export const parseTypedJson = (text: string, types: ValueTypes | undefined): Json =>
+  buildJson(text, typedBuilder(types))
+
+export function typedBuilder(types: ValueTypes | undefined): JsonBuilder<Json> {
+  const typed = (value: string | JsonNumber, offset: number): Json => {
+    const type = types?.get(offset)
+    return typeof type !== 'string' || type === 'branch' ? value : new TypedScalar(type, value)
+  }
+  return {
+    literal: (value, _, offset) => (typeof value === 'string' ? typed(value, offset) : value),
+    number: (digits, offset) => typed(new JsonNumber(digits), offset),
+    array: (items) => items,
+    object: (entries, offset) => {
+      const members = entries.map(([key, value]) => [key, value] as const)
+      const type = types?.get(offset)
+      if (typeof type === 'object') return new AliasedObject(members, type)
+      return type === 'branch' ? new NamedBranch(members) : new Map(members)
+    },
+  }
+}

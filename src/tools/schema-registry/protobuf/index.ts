@@ -1,0 +1,142 @@
+import { ScalarType, toBinary } from '@bufbuild/protobuf'
+import {
+  FileDescriptorProtoSchema,
+  hasCustomJsonRepresentation,
+  isWrapperDesc,
+} from '@bufbuild/protobuf/wkt'
+import type { Json } from '../../../util/json.js'
+import type { ExplainWork, RangeDecoder } from '../format.js'
+import { compareFiles, type Difference, localName } from './compare.js'
+import { encodeRecord, findMessage } from './encode.js'
+import { explainFiles } from './explain.js'
+import { load, type Source } from './load.js'
+import { indexesOf, messageAt, splitPayload } from './message-indexes.js'
+import { parse } from './parse.js'
+import { printFile } from './print/index.js'
+import { aliasesOf, decodeField, decodeRecord } from './records.js'
+import { sortFile, withoutExtensions } from './sort.js'
+import { newSourceDetails } from './source-details.js'
+import { validateMessage } from './wire-check.js'
+import { WireReader } from './wire-reader.js'
+
+/** The Protobuf `SchemaFormat`, plus record encoding and decoding. */
+export const protobuf = {
+  print(source: Source): string {
+    const { file, registry, details } = load(source)
+    return printFile(file.proto, registry, details)
+  },
+
+  normalise(source: Source): string {
+    const { file, registry } = load(source)
+    return printFile(sortFile(file.proto), registry)
+  },
+
+  compare: (reader: Source, writer: Source): readonly Difference[] =>
+    compareFiles(load(reader).file, load(writer).file),
+
+  explain: ({ reader, writer, isReaderNew }: ExplainWork) =>
+    explainFiles(load(reader).file, load(writer).file, isReaderNew),
+
+  present(source: Source, format: string): string | undefined {
+    if (format !== 'serialized' && format !== 'ignore_extensions') return undefined
+    const { file, registry, details } = load(source)
+    if (format === 'ignore_extensions') {
+      const kept = { ...newSourceDetails(), indexedEntries: details.indexedEntries }
+      return printFile(withoutExtensions(file.proto), registry, kept)
+    }
+    return Buffer.from(toBinary(FileDescriptorProtoSchema, file.proto)).toString('base64')
+  },
+
+  /**
+   * Decodes a record without the prefix that Confluent serializers add.
+   *
+   * @param indexes the message indexes from that prefix
+   * @param isLenient whether a value of another type is an unknown field, as it is for a consumer
+   * @throws Error if the bytes are malformed
+   */
+  decode(source: Source, indexes: readonly number[], bytes: Buffer, isLenient = false): Json {
+    const schema = load(source)
+    return decodeRecord(
+      { registry: schema.registry, isLenient },
+      messageAt(schema, indexes),
+      new WireReader(bytes),
+    )
+  },
+
+  /** Returns the message indexes of a payload, and the bytes of its message; see `splitPayload`. */
+  split: (source: Source, payload: Buffer) => splitPayload(load(source), payload),
+
+  /**
+   * Returns the indexes of a message (default: the first).
+   *
+   * @throws TypeError if there is no such message
+   */
+  indexesOf: (source: Source, name?: string): readonly number[] =>
+    indexesOf(load(source), findMessage(load(source).file, name)),
+
+  /** Returns the indexes of the reader's message with the name of a written one, or else with its position. */
+  counterpart(reader: Source, writer: Source, indexes: readonly number[]): readonly number[] {
+    const { file, registry } = load(reader)
+    const prefix = file.proto.package === '' ? '' : `${file.proto.package}.`
+    const namesake = registry.getMessage(prefix + localName(messageAt(load(writer), indexes)))
+    return namesake?.file === file ? indexesOf(load(reader), namesake) : indexes
+  },
+
+  /** Decodes only the first message of the schema. Returns undefined if it has no such field. */
+  rangeDecoder(source: Source, fieldName?: string): RangeDecoder | undefined {
+    const schema = load(source)
+    const [desc] = schema.file.messages
+    if (desc === undefined || hasCustomJsonRepresentation(desc)) return undefined
+    const name = aliasesOf(desc).get(fieldName ?? '') ?? fieldName
+    const field = desc.fields.find((each) => each.name === name)
+    if (fieldName !== undefined && field === undefined) return undefined
+    return (bytes, start, end) => {
+      if (start === end || bytes[start] !== 0) return undefined
+      const reader = new WireReader(bytes, start + 1, end)
+      return field ? decodeField(schema, field, reader) : decodeRecord(schema, desc, reader)
+    }
+  },
+
+  /** Returns a function that takes the arguments of `decode`, and throws if the record is invalid. */
+  validator(source: Source): (indexes: readonly number[], bytes: Buffer) => void {
+    const schema = load(source)
+    return (indexes, bytes) => validateMessage(schema.registry, messageAt(schema, indexes), bytes)
+  },
+
+  /**
+   * Returns a function that encodes values in the form that `decode` returns; see `encodeRecord`.
+   *
+   * @throws TypeError if the schema has no such message
+   */
+  encoder(source: Source, messageName?: string): (value: Json) => Buffer {
+    const schema = load(source)
+    const message = findMessage(schema.file, messageName)
+    return (value) => encodeRecord(schema, message, value)
+  },
+
+  /** Returns whether each field of a message is a `string`, by its name and its JSON name. */
+  fieldTypes(source: Source, messageName?: string): Map<string, string[]> {
+    const types = new Map<string, string[]>()
+    for (const field of findMessage(load(source).file, messageName).fields) {
+      const { scalar } =
+        field.message && isWrapperDesc(field.message) ? field.message.fields[0] : field
+      const isSingle = field.fieldKind !== 'list' && field.fieldKind !== 'map'
+      const isText = isSingle && (scalar === ScalarType.STRING || scalar === ScalarType.BYTES)
+      const isNumber = isSingle && scalar !== undefined && scalar !== ScalarType.BOOL
+      const otherType = isNumber ? 'number' : 'other'
+      for (const name of [field.name, field.jsonName])
+        types.set(name, ['null', isText ? 'string' : otherType])
+    }
+    return types
+  },
+
+  /** Returns the full name of the message that the indexes select. */
+  messageName: (source: Source, indexes: readonly number[]): string =>
+    messageAt(load(source), indexes).typeName,
+
+  /** Returns the paths that a schema imports. @throws SyntaxError */
+  imports(schema: string): readonly string[] {
+    const { dependency, optionDependency } = parse(schema).file
+    return [...dependency, ...optionDependency]
+  },
+}

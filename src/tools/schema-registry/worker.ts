@@ -1,0 +1,7 @@
+import { serveJobs } from '../../env/threads/executor-thread.js'
+import { bodyJob } from './http/body-job.js'
+import { dataJob, formatJob, payloadJob, recordNameJob, valueJob } from './thread-jobs.js'
+
+// The entry point of the registry's worker. It is bundled as a separate script that only the registry
+// loads.
+serveJobs([formatJob, dataJob, valueJob, bodyJob, payloadJob, recordNameJob])

@@ -1,0 +1,325 @@
+import t from 'tap'
+import { analyzeLag } from '../../../../src/tools/admin/inspect/lag-analysis.js'
+import {
+  type LagRow,
+  OffsetSamples,
+  trendOf,
+} from '../../../../src/tools/admin/inspect/lag-rates.js'
+import { lagAnswers } from '../../../../src/tools/admin/inspect/lag-text.js'
+import { watchLag } from '../../../../src/tools/admin/inspect/lag-watch.js'
+import { assertMatch } from '../../../support/assert-match.js'
+import { startKafka } from '../../../support/client/kafka-fixture.js'
+import { commandLine } from '../../../support/command-line.js'
+
+const START_MS = Date.now() - 3_600_000
+const recordsOf = (partition: number, count: number, keyOf: (i: number) => string | null) =>
+  Array.from({ length: count }, (_, i) => ({
+    partition,
+    key: keyOf(i),
+    value: 'x',
+    timestamp: START_MS + i * 1000,
+  }))
+const topicWith = (first: number, keyOf: (i: number) => string | null = String) => ({
+  partitions: 4,
+  records: [0, 1, 2, 3].flatMap((partition) =>
+    partition === 0 ? recordsOf(0, first, keyOf) : recordsOf(partition, 100, String),
+  ),
+})
+const topics = {
+  even: topicWith(100),
+  keyed: topicWith(400, (i) => (i % 4 === 0 ? `${i}` : 'acme')),
+  varied: topicWith(400, (i) => `${i % 3}`),
+  keyless: topicWith(400, () => null),
+}
+const groups = { idle: { offsets: { even: 60 } } }
+const { broker, kafka } = await startKafka(t, { seed: { topics, groups }, controlPort: 0 })
+
+function rowsOf(topic: keyof typeof topics, lags: readonly number[], owners = 'aabb'): LagRow[] {
+  return lags.map((lag, partition) => {
+    const end = partition === 0 && topic !== 'even' ? 400 : 100
+    const owner = owners[partition] === '-' ? null : owners[partition]!
+    return {
+      topic,
+      partition,
+      owner,
+      lag,
+      position: end - lag,
+      logStartOffset: 0,
+      highWatermark: end,
+      lastStableOffset: end,
+    }
+  })
+}
+
+async function analyze(
+  rows: readonly LagRow[],
+  samples?: OffsetSamples,
+  wallMs = START_MS + 600_000,
+  state = 'Stable',
+) {
+  const members = ['a', 'b'].map((id) => ({ memberId: id, clientId: `worker-${id}` }))
+  const analysis = (await analyzeLag(kafka.brokers, { rows, members, state, samples, wallMs }))!
+  return { ...analysis, answers: lagAnswers(analysis) }
+}
+
+t.test('the age is that of the oldest record, and not of the largest lag', async (t) => {
+  const { oldest, answers } = await analyze(rowsOf('keyed', [200, 0, 90, 0]))
+  t.strictSame(oldest, {
+    topic: 'keyed',
+    partition: 2,
+    offset: 10,
+    timestampMs: START_MS + 10_000,
+    ageMs: 590_000,
+    isExact: true,
+  })
+  t.match(answers.age, /9 min 50 s old/)
+})
+
+t.test('each cause has its own remedy', async (t) => {
+  const blocked = rowsOf('even', [80, 0, 0, 0]).map((row) => ({
+    ...row,
+    lastStableOffset: row.position,
+  }))
+  const cases: readonly [LagRow[], string, RegExp, RegExp][] = [
+    [
+      rowsOf('keyed', [400, 40, 0, 1]),
+      'hot-key',
+      /the key `acme` has 75 % of 400/,
+      /more partitions cannot help/,
+    ],
+    [
+      rowsOf('varied', [300, 0, 0, 0]),
+      'hot-partition',
+      /no key has more than 33 %/,
+      /spread the keys/,
+    ],
+    [
+      rowsOf('keyless', [300, 0, 0, 0]),
+      'hot-partition',
+      /100 % of 300 .* have no key/,
+      /use all partitions/,
+    ],
+    [rowsOf('even', [2, 1, 80, 70]), 'member', /belong to `worker-b`/, /slower than the others/],
+    [rowsOf('even', [80, 70, 60, 40]), 'spread', /No single partition or key/, /up to 4 consumers/],
+    [rowsOf('even', [80, 70, 60, 40], 'abcd'), 'spread', /with 4 consumers/, /add partitions/],
+    [rowsOf('even', [0, 0, 60, 40], 'ab--'), 'unassigned', /no owner/, /Subscribe/],
+    [blocked, 'open-transaction', /open transaction/, /Commit or abort/],
+  ]
+  for (const [rows, kind, cause, remedy] of cases)
+    assertMatch(t, await analyze(rows), { cause: { kind }, answers: { cause, remedy } })
+  const recent = await analyze(rowsOf('even', [0, 0, 3, 0]), undefined, START_MS + 101_000)
+  assertMatch(t, recent, { cause: { kind: 'recent' }, answers: { remedy: null } })
+})
+
+/** Simulates 12 s in which two members commit every `everyMs`. Each entry is a member's lag and rates. */
+function simulate(
+  members: readonly [lag: number, produced: number, consumed: number][],
+  everyMs = 5000,
+) {
+  const samples = new OffsetSamples(100)
+  let rows: LagRow[] = []
+  for (let atMs = 0; atMs <= 12_000; atMs += 250) {
+    const committedMs = Math.floor((atMs + 4000) / everyMs) * everyMs
+    rows = members.map(([lag, produced, consumed], partition) => {
+      const position = (consumed * committedMs) / 1000
+      const end = lag + (produced * (atMs + 4000)) / 1000
+      return {
+        topic: 'even',
+        partition,
+        owner: `${partition}`,
+        position,
+        lag: end - position,
+        logStartOffset: 0,
+        highWatermark: end,
+        lastStableOffset: end,
+      }
+    })
+    samples.add(rows, atMs)
+  }
+  return { rows, samples, trend: trendOf(rows, samples) }
+}
+
+t.test('the trend follows the slowest member, and allows for commit intervals', async (t) => {
+  assertMatch(
+    t,
+    simulate([
+      [2000, 20, 100],
+      [0, 20, 20],
+    ]).trend,
+    { kind: 'shrinking', producedPerSecond: 40, consumedPerSecond: 120, remainingMs: 10_250 },
+  )
+  t.equal(
+    simulate([
+      [9000, 20, 500],
+      [2000, 60, 40],
+    ]).trend.kind,
+    'growing',
+    'although the total shrinks',
+  )
+  t.equal(simulate([[2000, 100, 105]]).trend.kind, 'steady')
+  t.equal(simulate([[2000, 20, 100]], 10_000).trend.kind, 'unknown', 'one commit gives no rate')
+  const { rows, samples, trend } = simulate([
+    [80, 0, 0],
+    [0, 1, 1],
+  ])
+  t.equal(trend.kind, 'no-commits')
+  t.match((await analyze(rows, samples)).answers.cause, /stayed at offset 0 of `even-0` for 12 s/)
+  samples.add(
+    rows.map((row) => ({ ...row, position: 0 })),
+    13_000,
+  )
+  t.equal(samples.watchedMs, 0, 'a rewind discards the samples')
+})
+
+t.test('the command and the console give the same answers', async (t) => {
+  const { run } = commandLine(t)
+  const { lagAnalysis } = await run([
+    'groups',
+    'describe',
+    'idle',
+    '--lag',
+    '-b',
+    broker.bootstrapServers,
+  ])
+  assertMatch(t, lagAnalysis, {
+    oldest: { offset: 60 },
+    trend: { watchedMs: 0 },
+    cause: { kind: 'no-members' },
+    answers: { remedy: /If one keeps restarting, look .* at the oldest unread record/ },
+  })
+  const page = await (await fetch(`${broker.controlUrl}/console/api/groups/idle/lag`)).json()
+  assertMatch(t, page, { answers: { ...lagAnalysis.answers, age: /offset 60 of `even-0`/ } })
+  await t.rejects(
+    run(['groups', 'describe', 'idle', '--watch', 'soon']),
+    /--watch soon: expected a duration/,
+  )
+})
+
+t.test('a watch ends when the group has caught up', async (t) => {
+  await kafka.commitOffsets('done', { even: 90 })
+  const [group, report] = [await kafka.group('done'), await kafka.offsets('done')]
+  await kafka.commitOffsets('done', { even: 100 })
+  t.equal(
+    await watchLag(kafka.brokers, {
+      group,
+      report,
+      hasStartOffsets: true,
+      wallMs: Date.now,
+      watchMs: 5000,
+    }),
+    'caught-up',
+  )
+})
+
+t.test('partitions without a commit do not make another one the cause', async (t) => {
+  const report = {
+    offsets: [{ topic: 'even', partition: 0, offset: 60, metadata: '', lag: 40 }],
+    uncommitted: [1, 2, 3].map((partition) => ({ topic: 'even', partition, lag: 100 })),
+  }
+  const assignment = [{ topic: 'even', partitions: [0, 1, 2, 3] }]
+  const member = {
+    memberId: 'a',
+    instanceId: null,
+    clientId: 'a',
+    clientHost: '',
+    subscription: [],
+    assignment,
+  }
+  const group = { ...(await kafka.group('idle')), members: [member] }
+  const watch = { group, report, hasStartOffsets: false, wallMs: Date.now, watchMs: 0 }
+  assertMatch(t, await watchLag(kafka.brokers, watch), {
+    oldest: { offset: 60, isExact: false },
+    cause: { kind: 'spread', topicPartitions: 4 },
+  })
+})
+
+t.test('the slowest member decides the estimate', async (t) => {
+  t.equal(
+    simulate([
+      [3000, 0, 100],
+      [4000, 0, 200],
+    ]).trend.remainingMs,
+    15_000,
+  )
+})
+
+t.test('a partition that has only recently become hot is found by its new records', async (t) => {
+  const rows = rowsOf('even', [90, 0, 0, 0])
+  const samples = new OffsetSamples(2)
+  const arrived = [300, 20, 20, 20]
+  samples.add(
+    rows.map((row, i) => ({ ...row, highWatermark: 100 - arrived[i]! })),
+    0,
+  )
+  samples.add(rows, 5000)
+  assertMatch(t, (await analyze(rows, samples)).cause, {
+    kind: 'hot-partition',
+    recordShare: 300 / 360,
+  })
+})
+
+t.test('an aborted record is not the oldest', async (t) => {
+  const records = [{ value: 'a', transaction: 'aborted' as const }, { value: 'b' }]
+  const seed = { topics: { mixed: { records } }, groups: { reader: { offsets: { mixed: 0 } } } }
+  const { bootstrapServers } = (await startKafka(t, { seed })).broker
+  const { lagAnalysis } = await commandLine(t).run([
+    'groups',
+    'describe',
+    'reader',
+    '--lag',
+    '-b',
+    bootstrapServers,
+  ])
+  t.equal(lagAnalysis.oldest.offset, 2)
+})
+
+t.test('timestamps in the future do not make a lag recent', async (t) => {
+  const found = await analyze(rowsOf('even', [80, 70, 60, 40]), undefined, START_MS)
+  assertMatch(t, found, { oldest: null, cause: { kind: 'spread' } })
+})
+
+/** Simulates 12 s in which each partition receives a record per second, and only the last one is consumed. */
+function consumeLast(lags: readonly number[], perSecond: number, owners = 'aaaa') {
+  const samples = new OffsetSamples(100)
+  const rows = rowsOf('even', lags, owners)
+  for (let seconds = 12; seconds >= 0; seconds--) {
+    const earlier = rows.map((row) => ({
+      ...row,
+      highWatermark: row.highWatermark - seconds,
+      position: row.position - (row.partition === 3 ? perSecond * seconds : 0),
+    }))
+    samples.add(earlier, (12 - seconds) * 1000)
+  }
+  return [rows, samples] as const
+}
+
+t.test('a consumer that catches up one partition at a time is not blamed', async (t) => {
+  for (const lags of [
+    [80, 70, 60, 25],
+    [80, 70, 5, 5],
+  ]) {
+    const { trend, answers } = await analyze(...consumeLast(lags, 6))
+    t.equal(trend.kind, 'shrinking')
+    t.notMatch(answers.cause, /stuck/)
+    t.equal(answers.remedy, null)
+  }
+  assertMatch(t, await analyze(rowsOf('even', [2, 1, 80, 0])), {
+    trend: { kind: 'unknown' },
+    cause: { kind: 'partition' },
+    answers: { cause: /^`even-2` has 96 %.* one partition at a time/, remedy: null },
+  })
+  assertMatch(t, await analyze(...consumeLast([80, 5, 5, 5], 1)), {
+    trend: { kind: 'growing' },
+    answers: { cause: /stayed at offset 20 of `even-0`/, remedy: /an error at that .*take longer/ },
+  })
+})
+
+t.test('a rebalance is no missing subscription', async (t) => {
+  const [rows, samples] = consumeLast([80, 5, 5, 5], 1, '----')
+  for (const state of ['PreparingRebalance', 'CompletingRebalance', 'Assigning', 'Reconciling']) {
+    assertMatch(t, await analyze(rows, samples, undefined, state), {
+      cause: { kind: 'rebalancing' },
+      answers: { cause: /^The cause is unknown[^.]*\.$/, remedy: /^If .* keeps restarting/ },
+    })
+  }
+})

@@ -1,0 +1,12 @@
+import t from 'tap'
+import { tryBodies } from '../../../support/schema-registry/random-bodies.js'
+import { RegistryFixture } from '../../../support/schema-registry/registry-fixture.js'
+import { ciOrSoak } from '../../../support/soak.js'
+
+const COUNT = ciOrSoak(2_000, 10_000)
+
+t.test(`${COUNT} random bodies are accepted, or rejected with a reason`, async (t) => {
+  const registry = await RegistryFixture.start(t)
+  t.strictSame(await tryBodies(registry, COUNT), [])
+  t.equal((await registry.request('GET', '/')).status, 200)
+})

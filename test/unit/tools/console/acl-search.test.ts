@@ -1,0 +1,35 @@
+import t from 'tap'
+import { type AclRow, searchAcls } from '../../../../src/tools/console/acl-search.js'
+
+function rule(text: string): AclRow {
+  const [user, permission, operation, name] = text.split(' ') as [string, string, string, string]
+  const isPrefix = name.endsWith('+')
+  return {
+    principal: `User:${user}`,
+    permission,
+    operation,
+    resourceType: 'TOPIC',
+    patternType: isPrefix ? 'PREFIXED' : 'LITERAL',
+    resourceName: name.replace('+', ''),
+    host: '*',
+  }
+}
+
+const RULES = [
+  'alice ALLOW WRITE orders',
+  'alice DENY WRITE ord+',
+  'alice ALLOW READ payments',
+  'alice DENY ALL *',
+  '* ALLOW WRITE orders',
+  'bob ALLOW WRITE *',
+]
+const acls = RULES.map(rule)
+const found = (search: string): number[] =>
+  searchAcls(acls, search).map((each) => acls.indexOf(each))
+
+t.test('finds every rule that applies, and no other', async (t) => {
+  t.strictSame(found('alice orders write '), [0, 1, 3, 4])
+  t.strictSame(found('alice'), [0, 1, 2, 3, 4])
+  t.strictSame(found('payments describe'), [2, 3, 5])
+  t.strictSame(found('deny'), [1, 3])
+})

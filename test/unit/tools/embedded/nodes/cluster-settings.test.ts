@@ -1,0 +1,25 @@
+import t from 'tap'
+import { BrokerConfig } from '../../../../../src/metadata/config/broker-config.js'
+import { ClusterSettings } from '../../../../../src/tools/embedded/cluster/cluster-settings.js'
+
+t.test('no client port collides with an in-memory listener', async (t) => {
+  for (let port = 9090; port < 9098; port++) {
+    const settings = new ClusterSettings({
+      brokers: 3,
+      controllers: 1,
+      profile: 'kafka',
+      port,
+      extraListener: { name: 'SERVICE', port: port - 1 },
+      racks: [],
+      config: {},
+      security: { settings: new Map(), protocol: 'PLAINTEXT' },
+    })
+    for (const id of [0, 1, 2]) {
+      const ports = new BrokerConfig(settings.broker(id, '/data')).listeners.map(
+        (each) => each.port,
+      )
+      t.equal(ports[0], port + id)
+      t.equal(new Set(ports).size, 3)
+    }
+  }
+})

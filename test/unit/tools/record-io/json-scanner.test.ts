@@ -1,0 +1,51 @@
+import assert from 'node:assert/strict'
+import fc from 'fast-check'
+import t from 'tap'
+import { JsonScanner } from '../../../../src/tools/record-io/json/json-scanner.js'
+import { EXACT_JSON } from '../../../../src/tools/record-io/values/exact-records.js'
+import { textOf } from '../../../../src/tools/record-io/values/operand.js'
+import { isObject, parseJson, printJson } from '../../../../src/util/json.js'
+
+const SCALARS = [
+  ...'0 -0 12 -1.5 1.50 1e5 1E-2 0.000001 0.0000001 123456789012345 9007199254740993'.split(' '),
+  ...String.raw`true false null "é" "\"" "\\" "\n" "\/" "\u0041"`.split(' '),
+  '" a "',
+]
+const key = fc.constantFrom('"a"', '"ab"', '"b"', '"1"', '""', '"\\u0061"')
+const comma = fc.constantFrom(',', ',', ' ,\t')
+const { json } = fc.letrec<{ json: string }>((tie) => ({
+  json: fc.oneof(
+    { maxDepth: 3 },
+    fc.constantFrom(...SCALARS),
+    fc
+      .tuple(fc.array(tie('json'), { maxLength: 3 }), comma)
+      .map(([items, each]) => `[${items.join(each)}]`),
+    fc
+      .array(fc.tuple(key, tie('json')), { maxLength: 3 })
+      .map((pairs) => `{${pairs.map((pair) => pair.join(':'))}}`),
+  ),
+}))
+const damaged = fc
+  .tuple(json, fc.nat(30), fc.nat(1), fc.constantFrom('', ...'{}[],:"\\ 0.e-\0'))
+  .map(([text, at, removed, added]) => text.slice(0, at) + added + text.slice(at + removed))
+
+t.test('the scanner agrees with the parsers on all text that it accepts', async (t) => {
+  const scanner = new JsonScanner('a')
+  let accepted = 0
+  const property = fc.property(fc.oneof(json, damaged), (text) => {
+    const bytes = Buffer.from(text)
+    if (!scanner.scan(bytes)) return
+    const compact = scanner.withoutSpaces(bytes)
+    const scalar = scanner.memberScalar(bytes)
+    accepted++
+    const [exact, native] = [parseJson(text, EXACT_JSON), JSON.parse(text)]
+    assert.equal(String(compact), printJson(exact))
+    if (scanner.isPortable) assert.equal(String(compact), JSON.stringify(native))
+    scanner.scan(compact)
+    const member = isObject(exact) ? exact.get('a') : undefined
+    assert.equal(scanner.memberText(compact), member === undefined ? member : printJson(member))
+    if (scalar !== undefined) assert.equal(String(scalar), textOf(member!))
+  })
+  t.doesNotThrow(() => fc.assert(property, { seed: 1, numRuns: 5000 }))
+  t.ok(accepted > 1500, `${accepted} texts take the fast path`)
+})
