@@ -82,7 +82,6 @@ t.test('a stack trace in a header keeps its lines', async (t) => {
   const trace = 'IllegalStateException\n\tat Billing.pay\n\tat Main.run'
   await send(broker, 'dlt', [{ value: 'a', headers: { trace } }])
   const page = await openPage(t, broker.controlUrl!, 'topics/dlt?record=0-0')
-  // biome-ignore lint/performance/useDomNodeTextContent: the rendered line breaks are under test.
   t.equal(await page.locator('.headers dd').innerText(), trace)
 })
 
