@@ -3,7 +3,7 @@ import type { Endpoint } from '../../metadata/cluster.js'
 import { IsolatedBrokers, isolatedOptions } from './api/isolated-brokers.js'
 import type { RunningBroker } from './api/running-broker.js'
 import type { ConsoleLoader, ControlContext } from './control/context.js'
-import { seedsOf, TestBrokers } from './embedded-kafka.js'
+import { EmbeddedKafka, seedsOf } from './embedded-kafka.js'
 import type { BrokerNode } from './nodes/broker-node.js'
 import { BrokerParts, type CliNodeOptions, memoryNodeOptions } from './nodes/broker-parts.js'
 import { BrokerSecurity } from './nodes/security/broker-security.js'
@@ -17,9 +17,9 @@ const LOCALHOST = 'localhost'
 const LOOPBACK = '127.0.0.1'
 
 /** A standalone in-process broker. */
-export class TestBroker extends TestBrokers implements RunningBroker {
+export class EmbeddedBroker extends EmbeddedKafka implements RunningBroker {
   readonly nodeId: number
-  readonly isolated = new IsolatedBrokers<TestBroker>(() => this.#startCopy())
+  readonly isolated = new IsolatedBrokers<EmbeddedBroker>(() => this.#startCopy())
   readonly #host: string
   readonly #port: number
 
@@ -33,7 +33,7 @@ export class TestBroker extends TestBrokers implements RunningBroker {
     given: BrokerOptions,
     loadConsole: ConsoleLoader,
     setting?: CliNodeOptions,
-  ): Promise<TestBroker> {
+  ): Promise<EmbeddedBroker> {
     checkOptions(given)
     const seeds = await Promise.all(seedsOf(given).map(loadSeed))
     // The command has chosen the registry's port itself.
@@ -44,7 +44,7 @@ export class TestBroker extends TestBrokers implements RunningBroker {
     parts.instruments.begin(setting !== undefined, options)
     if (seeds.length > 0) parts.node.holdClients()
     await parts.start()
-    const broker = new TestBroker(options, parts, loadConsole, setting)
+    const broker = new EmbeddedBroker(options, parts, loadConsole, setting)
     try {
       await broker.begin(seeds)
       if (setting === undefined) broker.startCleanup()
@@ -84,13 +84,13 @@ export class TestBroker extends TestBrokers implements RunningBroker {
     }
   }
 
-  async #startCopy(): Promise<TestBroker> {
+  async #startCopy(): Promise<EmbeddedBroker> {
     const { loadConsole, setting } = this
     const options = isolatedOptions(
       { ...this.options, controlToken: this.controlToken },
       setting?.properties,
     )
-    const copy = await TestBroker.start(options, loadConsole, {
+    const copy = await EmbeddedBroker.start(options, loadConsole, {
       ...memoryNodeOptions(options, this.parts.security.copy()),
       initialUsers: setting?.initialUsers,
     })

@@ -9,7 +9,7 @@ import { WaitTimeoutError } from './checks/errors.js'
 import { ClusterParts } from './cluster/cluster-parts.js'
 import { type ExtraListener, machineOf } from './cluster/cluster-settings.js'
 import type { ConsoleLoader, ControlContext } from './control/context.js'
-import { seedsOf, TestBrokers } from './embedded-kafka.js'
+import { EmbeddedKafka, seedsOf } from './embedded-kafka.js'
 import type { FaultSpec } from './faults/fault-spec.js'
 import type { BrokerNode } from './nodes/broker-node.js'
 import { BrokerSecurity } from './nodes/security/broker-security.js'
@@ -38,9 +38,9 @@ export interface CliClusterOptions {
 }
 
 /** An in-process cluster. */
-export class TestCluster extends TestBrokers implements RunningCluster {
+export class EmbeddedCluster extends EmbeddedKafka implements RunningCluster {
   readonly brokers: ClusterBroker[]
-  readonly isolated = new IsolatedBrokers<TestCluster>(() => this.#startCopy())
+  readonly isolated = new IsolatedBrokers<EmbeddedCluster>(() => this.#startCopy())
   #adding: Promise<unknown> = Promise.resolve()
 
   /**
@@ -51,7 +51,7 @@ export class TestCluster extends TestBrokers implements RunningCluster {
     given: ClusterOptions,
     loadConsole: ConsoleLoader,
     setting?: CliClusterOptions,
-  ): Promise<TestCluster> {
+  ): Promise<EmbeddedCluster> {
     checkClusterOptions(given)
     const seeds = await Promise.all(seedsOf(given).map(loadSeed))
     // The command has chosen the registry's port itself.
@@ -69,13 +69,13 @@ export class TestCluster extends TestBrokers implements RunningCluster {
     )
     parts.instruments.begin(setting !== undefined, options)
     if (seeds.length > 0) for (const node of parts.nodes) node.holdClients()
-    let cluster: TestCluster | undefined
+    let cluster: EmbeddedCluster | undefined
     parts.onFailure = (error) => {
       if (!cluster?.faults.active.length || isDirectoryRemoved(error)) setting?.onFailure?.(error)
     }
     try {
       await parts.start()
-      cluster = new TestCluster(options, parts, loadConsole, setting)
+      cluster = new EmbeddedCluster(options, parts, loadConsole, setting)
       await cluster.begin(seeds)
       if (setting === undefined) cluster.startCleanup()
       await cluster.addFaults(setting?.faults)
@@ -99,10 +99,10 @@ export class TestCluster extends TestBrokers implements RunningCluster {
     this.brokers = parts.nodes.map((node) => new ClusterNode(node, parts))
   }
 
-  async #startCopy(): Promise<TestCluster> {
+  async #startCopy(): Promise<EmbeddedCluster> {
     const security = this.parts.security.copy()
     const options = isolatedOptions({ ...this.options, controlToken: this.controlToken })
-    const copy = await TestCluster.start(options, this.loadConsole, {
+    const copy = await EmbeddedCluster.start(options, this.loadConsole, {
       security,
     })
     await copy.beginAsCopyOf(this, this.setting?.faults)

@@ -85,7 +85,7 @@ const WARM_UP_MS = 2000
 
 type ResetResult = RestoreResult & { readonly warnings: Warnings }
 
-/** The components of a {@link TestBrokers}. */
+/** The components of an {@link EmbeddedKafka}. */
 export interface TestParts extends Instrumented {
   readonly instruments: Instruments
   readonly security: BrokerSecurity
@@ -97,7 +97,7 @@ export interface TestParts extends Instrumented {
 }
 
 /** The test API that a standalone broker and a cluster share. */
-export abstract class TestBrokers implements RunningBrokers {
+export abstract class EmbeddedKafka implements RunningBrokers {
   readonly clients: ClientOptions = clientOptions(
     () => this.bootstrapServers,
     (identity) => this.clientAccess(identity),
@@ -554,7 +554,7 @@ export abstract class TestBrokers implements RunningBrokers {
 
   /** Takes over the seeds and the startup faults of a broker, and starts a test. Closes on failure. */
   protected async beginAsCopyOf(
-    source: TestBrokers,
+    source: EmbeddedKafka,
     faults: readonly FaultSpec[] = [],
   ): Promise<void> {
     this.isolated.refusal = 'this broker is isolated itself. Use the broker that started it'

@@ -4,7 +4,7 @@ import type { ConfigTable } from '../../metadata/config/config-def.js'
 import { formatValue, parseKey } from '../../metadata/config/parse.js'
 import { ConfigResourceType } from '../../metadata/config/resource.js'
 import { topicConfigs } from '../../metadata/config/topic-configs.js'
-import type { TestCluster } from '../embedded/embedded-cluster.js'
+import type { EmbeddedCluster } from '../embedded/embedded-cluster.js'
 
 /** A node's identity and addresses, which every cluster must set. */
 const IDENTITY =
@@ -30,7 +30,7 @@ export class Overrides {
    * @param own the broker settings in the lab's definition
    * @returns all overrides so far
    */
-  read({ parts }: TestCluster, own: object): readonly Override[] {
+  read({ parts }: EmbeddedCluster, own: object): readonly Override[] {
     for (const { nodeId, running } of parts.nodes.filter(({ isRunning }) => isRunning)) {
       const { config, metadata } = running.services
       for (const [name, value] of config.current.originals) {

@@ -12,7 +12,7 @@ import type { RecordView } from '../admin/views.js'
 import { ClusterClient } from '../cluster-client/cluster-client.js'
 import { loadConsole } from '../console/load-console.js'
 import type { Journal } from '../diagnostics/journal-entry.js'
-import { TestCluster } from '../embedded/embedded-cluster.js'
+import { EmbeddedCluster } from '../embedded/embedded-cluster.js'
 import type { ClusterOptions } from '../embedded/options/start-options.js'
 import { Producer, type ProducerOptions, type SendResult } from './client/producer.js'
 import { type Override, Overrides } from './overrides.js'
@@ -39,7 +39,7 @@ export class Stage {
   #admin: Admin | undefined
 
   private constructor(
-    readonly cluster: TestCluster,
+    readonly cluster: EmbeddedCluster,
     private readonly ownConfig: object,
     private readonly collected: Overrides,
   ) {}
@@ -48,7 +48,7 @@ export class Stage {
   static async open(options?: LabClusterOptions, parent?: Stage): Promise<Stage> {
     const config = { ...CONFIG, ...options?.config }
     const stage = new Stage(
-      await TestCluster.start({ brokers: 1, ...options, config }, loadConsole),
+      await EmbeddedCluster.start({ brokers: 1, ...options, config }, loadConsole),
       options?.config ?? {},
       parent?.collected ?? new Overrides(),
     )

@@ -5,8 +5,8 @@ import { StallWatch } from '../../env/time/stall-watch.js'
 import { loadConsole } from '../console/load-console.js'
 import type { RunningBroker } from '../embedded/api/running-broker.js'
 import type { RunningCluster } from '../embedded/api/running-cluster.js'
-import { TestBroker } from '../embedded/embedded-broker.js'
-import { TestCluster } from '../embedded/embedded-cluster.js'
+import { EmbeddedBroker } from '../embedded/embedded-broker.js'
+import { EmbeddedCluster } from '../embedded/embedded-cluster.js'
 import { isUnused, protectDirectory } from '../embedded/nodes/data-protection.js'
 import { checkClusterOptions, checkOptions } from '../embedded/options/check-options.js'
 import { refuseMisspeltSetting } from '../embedded/options/setting-names.js'
@@ -29,7 +29,7 @@ export async function startBroker(options: BrokerOptions = {}): Promise<RunningB
   // A single broker needs no timeout to start.
   const warning = useRealTimers(false)
   if (warning !== undefined) warnProcess(warning)
-  return startInProcess(options, 'broker', (all) => TestBroker.start(all, loadConsole))
+  return startInProcess(options, 'broker', (all) => EmbeddedBroker.start(all, loadConsole))
 }
 
 /**
@@ -45,10 +45,10 @@ export async function startBroker(options: BrokerOptions = {}): Promise<RunningB
 export async function startCluster(options: ClusterOptions = {}): Promise<RunningCluster> {
   checkClusterOptions(options)
   useRealTimers()
-  return startInProcess(options, 'cluster', (all) => TestCluster.start(all, loadConsole))
+  return startInProcess(options, 'cluster', (all) => EmbeddedCluster.start(all, loadConsole))
 }
 
-async function startInProcess<T extends TestBroker | TestCluster>(
+async function startInProcess<T extends EmbeddedBroker | EmbeddedCluster>(
   given: ClusterOptions,
   kind: 'broker' | 'cluster',
   start: (options: ClusterOptions) => Promise<T>,

@@ -4,7 +4,7 @@ import { parseAddress } from '../../../src/env/net/address-text.js'
 import { type RunningCluster, startBroker, startCluster } from '../../../src/index.js'
 import { runCommand } from '../../../src/tools/cli/run.js'
 import { loadConsole } from '../../../src/tools/console/load-console.js'
-import { TestBroker } from '../../../src/tools/embedded/embedded-broker.js'
+import { EmbeddedBroker } from '../../../src/tools/embedded/embedded-broker.js'
 import { assertMatch } from '../../support/assert-match.js'
 import { skipOnWindows } from '../../support/platform.js'
 import { request } from '../../support/samsa-command.js'
@@ -73,7 +73,7 @@ t.test(
     const [allowed, other] = [temporaryDirectory(t), temporaryDirectory(t)]
     for (const directory of [allowed, other]) writeFileSync(`${directory}/key`, 'secret')
     const allowlist = 'config.providers.d.param.allowed.paths'
-    const broker = await TestBroker.start(
+    const broker = await EmbeddedBroker.start(
       {
         config: {
           'config.providers': 'd',

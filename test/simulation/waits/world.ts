@@ -6,7 +6,7 @@ import { SimulatedDisk } from '../../../src/env/simulated/simulated-disk.js'
 import { pause } from '../../../src/env/time/clock.js'
 import { loadConsole } from '../../../src/tools/console/load-console.js'
 import { POLL_MS } from '../../../src/tools/embedded/api/condition-waiter.js'
-import { TestBroker } from '../../../src/tools/embedded/embedded-broker.js'
+import { EmbeddedBroker } from '../../../src/tools/embedded/embedded-broker.js'
 import { FaultyDisk } from '../../../src/tools/embedded/faults/faulty-disk.js'
 import { BrokerNode } from '../../../src/tools/embedded/nodes/broker-node.js'
 import { BrokerParts } from '../../../src/tools/embedded/nodes/broker-parts.js'
@@ -50,7 +50,7 @@ class SlowPollClock extends ProcessClock {
 /** A broker with the test API, in virtual time. */
 export class World extends VirtualWorld {
   override readonly random: Random
-  broker!: TestBroker
+  broker!: EmbeddedBroker
   variation = new Variation(undefined)
   /** The warnings of the test API. */
   readonly warnings: string[] = []
@@ -137,7 +137,7 @@ export class World extends VirtualWorld {
     })
     await node.start()
     const options = { logger: { ...silentLogger, warn } }
-    this.broker = new TestBroker(
+    this.broker = new EmbeddedBroker(
       options,
       new BrokerParts(node, options, new BrokerSecurity({})),
       loadConsole,

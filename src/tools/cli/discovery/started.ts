@@ -1,7 +1,7 @@
 import type { NetworkAddress } from '../../../env/net/network.js'
 import type { LocalBrokers } from '../../diagnostics/local-broker.js'
-import type { TestBroker } from '../../embedded/embedded-broker.js'
-import type { TestCluster } from '../../embedded/embedded-cluster.js'
+import type { EmbeddedBroker } from '../../embedded/embedded-broker.js'
+import type { EmbeddedCluster } from '../../embedded/embedded-cluster.js'
 
 /** Absolute paths of one user's client configuration files. */
 export interface LoginFiles {
@@ -46,6 +46,6 @@ export interface StartResult extends Started {
   /** Returns the brokers; undefined if this process runs none. */
   readonly running?: (() => LocalBrokers) | undefined
   /** Undefined if this process runs no broker. */
-  readonly testBrokers?: TestBroker | TestCluster | undefined
+  readonly testBrokers?: EmbeddedBroker | EmbeddedCluster | undefined
   close(): Promise<void>
 }

@@ -1,20 +1,22 @@
 import { isBrokerClientId } from '../../capture/inter-broker.js'
-import type { TestBroker } from '../../embedded/embedded-broker.js'
-import type { TestCluster } from '../../embedded/embedded-cluster.js'
+import type { EmbeddedBroker } from '../../embedded/embedded-broker.js'
+import type { EmbeddedCluster } from '../../embedded/embedded-cluster.js'
 
 /** Returns a function that tests whether a Kafka client has connected to the brokers or an isolated copy. */
-export function watchClients(brokers: TestBroker | TestCluster): () => boolean {
+export function watchClients(brokers: EmbeddedBroker | EmbeddedCluster): () => boolean {
   let hasRequest = false
   // A reset clears the journal and the histories.
-  const listen = ({ journal }: TestBroker | TestCluster): void => {
+  const listen = ({ journal }: EmbeddedBroker | EmbeddedCluster): void => {
     journal.listen(({ broker, clientId }) => {
       const isToRegistry = broker < 0
       hasRequest ||= !isToRegistry && !isBrokerClientId(clientId)
     })
   }
   listen(brokers)
-  const onStart = brokers.isolated.onStart as (copy: TestBroker | TestCluster) => Promise<unknown>
-  brokers.isolated.onStart = (copy: TestBroker | TestCluster) => {
+  const onStart = brokers.isolated.onStart as (
+    copy: EmbeddedBroker | EmbeddedCluster,
+  ) => Promise<unknown>
+  brokers.isolated.onStart = (copy: EmbeddedBroker | EmbeddedCluster) => {
     listen(copy)
     return onStart(copy)
   }

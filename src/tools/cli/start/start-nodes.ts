@@ -17,8 +17,8 @@ import {
 } from '../../../node/node-properties.js'
 import type { TopicToCreate } from '../../admin/admin.js'
 import { loadConsole } from '../../console/load-console.js'
-import { TestBroker } from '../../embedded/embedded-broker.js'
-import type { TestCluster } from '../../embedded/embedded-cluster.js'
+import { EmbeddedBroker } from '../../embedded/embedded-broker.js'
+import type { EmbeddedCluster } from '../../embedded/embedded-cluster.js'
 import type { CliNodeOptions } from '../../embedded/nodes/broker-parts.js'
 import type { BrokerSecurity } from '../../embedded/nodes/security/broker-security.js'
 import { OPTION_NAMES, START_OPTIONS } from '../../embedded/options/option-table.js'
@@ -127,7 +127,7 @@ function refuseBrokerOptions(args: StartArguments): void {
   }
 }
 
-const servicesOf = (brokers: TestBroker | TestCluster) => ({
+const servicesOf = (brokers: EmbeddedBroker | EmbeddedCluster) => ({
   controlUrl: brokers.controlUrl,
   controlToken: brokers.controlToken,
   consoleUrl: brokers.consoleUrl,
@@ -202,7 +202,7 @@ async function startCluster(
     protect()
     return started
   }
-  const { TestCluster } = await import('../../embedded/embedded-cluster.js')
+  const { EmbeddedCluster } = await import('../../embedded/embedded-cluster.js')
   const options: ClusterOptions = {
     ...commonOptions(args),
     brokers,
@@ -219,7 +219,7 @@ async function startCluster(
     args,
     { directory, configuration: undefined, logger, record },
     async (security) => {
-      const cluster = await TestCluster.start(options, loadConsole, {
+      const cluster = await EmbeddedCluster.start(options, loadConsole, {
         clusterId,
         cleanupHold,
         faults,
@@ -250,7 +250,7 @@ export async function startBrokerNode(
   onFailure: (error?: Error) => void,
 ): Promise<NodeListeners> {
   const { faults } = args
-  let broker: TestBroker | undefined
+  let broker: EmbeddedBroker | undefined
   const options: BrokerOptions = {
     ...commonOptions(args),
     logger,
@@ -262,7 +262,7 @@ export async function startBrokerNode(
   }
   const unreplicated = topics.filter(({ replicationFactor = 1 }) => replicationFactor === 1)
   const declaredTopics = unreplicated.length > 0 ? seedOfTopics(unreplicated) : undefined
-  broker = await TestBroker.start(options, loadConsole, { ...node, faults, declaredTopics })
+  broker = await EmbeddedBroker.start(options, loadConsole, { ...node, faults, declaredTopics })
   const { parts, endpoints } = broker
   // Reports differences, and creates the replicated topics, which a seed cannot describe.
   const remaining = new StartupTopics(topics, () => parts.usable, systemClock, logger)

@@ -1,8 +1,8 @@
 import { silentLogger } from '../../../env/logger.js'
 import { registrySettings } from '../../../metadata/config/schema-validation.js'
 import { loadConsole } from '../../console/load-console.js'
-import { TestBroker } from '../../embedded/embedded-broker.js'
-import { TestCluster } from '../../embedded/embedded-cluster.js'
+import { EmbeddedBroker } from '../../embedded/embedded-broker.js'
+import { EmbeddedCluster } from '../../embedded/embedded-cluster.js'
 import { withoutPlacement } from '../../embedded/options/placement.js'
 import type { StartArguments } from './options/arguments.js'
 
@@ -25,7 +25,7 @@ export function startTrial({
   brokers,
   asVersion,
   schemaRegistryPort,
-}: TrialOptions): Promise<TestBroker | TestCluster> {
+}: TrialOptions): Promise<EmbeddedBroker | EmbeddedCluster> {
   const settings = Object.entries(config).filter(([name]) => !SECURITY_SETTING.test(name))
   const options = {
     seed: seeds,
@@ -37,6 +37,6 @@ export function startTrial({
     memoryBytes: Number.MAX_SAFE_INTEGER,
     logger: silentLogger,
   }
-  if (brokers === undefined) return TestBroker.start(options, loadConsole)
-  return TestCluster.start({ ...options, brokers }, loadConsole)
+  if (brokers === undefined) return EmbeddedBroker.start(options, loadConsole)
+  return EmbeddedCluster.start({ ...options, brokers }, loadConsole)
 }

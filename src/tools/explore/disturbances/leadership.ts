@@ -12,7 +12,7 @@ import {
   FindCoordinatorRequest,
   FindCoordinatorResponse,
 } from '../../../protocol/schema/find-coordinator.js'
-import type { TestCluster } from '../../embedded/embedded-cluster.js'
+import type { EmbeddedCluster } from '../../embedded/embedded-cluster.js'
 
 /** The broker of each role. Broker 0 is the bootstrap server: it takes over, and never stops. */
 const NODES = { leader: 1, coordinator: 2 } as const
@@ -26,7 +26,7 @@ type Role = keyof typeof NODES
 export class Leadership {
   stoppedNode: number | undefined
 
-  constructor(private readonly cluster: TestCluster) {}
+  constructor(private readonly cluster: EmbeddedCluster) {}
 
   /** Gives each role its own broker, so that a trial does not depend on random placement. */
   async prepare(): Promise<void> {

@@ -2,7 +2,7 @@ import type { ClientWarning } from '../../diagnostics/diagnosis/checks/warnings/
 import { clientWarnings } from '../../diagnostics/diagnosis/checks/warnings/client-warnings.js'
 import { type Evidence, historyEvidence } from '../../diagnostics/diagnosis/evidence/evidence.js'
 import { INTER_BROKER_LISTENER } from '../../embedded/cluster/cluster-settings.js'
-import type { TestBrokers, TestParts } from '../../embedded/embedded-kafka.js'
+import type { EmbeddedKafka, TestParts } from '../../embedded/embedded-kafka.js'
 import { GroupFaults } from '../../embedded/faults/group-faults.js'
 import type { DisturbanceContext } from '../disturbances/disturbance.js'
 import { Disturber } from '../disturbances/disturber.js'
@@ -19,7 +19,7 @@ export const SERVICE_LISTENER = 'SERVICE'
 /** Steps beyond this multiple of the baseline run's are a retry loop, not progress. */
 const MAX_REPETITIONS = 3
 
-export type ProbedBrokers = TestBrokers & { readonly parts: TestParts }
+export type ProbedBrokers = EmbeddedKafka & { readonly parts: TestParts }
 
 export interface ProbeOptions extends Pick<DisturbanceContext, 'clock' | 'service' | 'leadership'> {
   readonly plan: Plan

@@ -1,7 +1,7 @@
 import { type Logger, silentLogger } from '../../../env/logger.js'
 import type { ConsoleLoader } from '../../embedded/control/context.js'
-import { TestBroker } from '../../embedded/embedded-broker.js'
-import { TestCluster } from '../../embedded/embedded-cluster.js'
+import { EmbeddedBroker } from '../../embedded/embedded-broker.js'
+import { EmbeddedCluster } from '../../embedded/embedded-cluster.js'
 import type { BrokerOptions } from '../../embedded/options/start-options.js'
 import type { ExploreOptions } from '../exploration.js'
 import { needsCluster, type Plan } from '../planning/plan.js'
@@ -42,7 +42,7 @@ export function startBrokers(
   plan: Plan,
   loadConsole: ConsoleLoader,
   warnings: Set<string>,
-): Promise<TestBroker | TestCluster> {
+): Promise<EmbeddedBroker | EmbeddedCluster> {
   const warn: Logger['warn'] = ({ reason }, message) => {
     if (warnings.size < MAX_WARNINGS) warnings.add(reason ? `${message}: ${reason}` : message)
   }
@@ -59,7 +59,7 @@ export function startBrokers(
   }
   const [testPort, servicePort] = run === undefined ? [port, 0] : [0, port]
   if (plan.some(needsCluster)) {
-    return TestCluster.start(
+    return EmbeddedCluster.start(
       { ...options, config: { ...CLUSTER_CONFIG, ...config } },
       loadConsole,
       {
@@ -70,5 +70,5 @@ export function startBrokers(
   }
   config.listeners = `PLAINTEXT://localhost:${testPort},${SERVICE_LISTENER}://localhost:${servicePort}`
   config['listener.security.protocol.map'] = `PLAINTEXT:PLAINTEXT,${SERVICE_LISTENER}:PLAINTEXT`
-  return TestBroker.start({ ...options, config }, loadConsole)
+  return EmbeddedBroker.start({ ...options, config }, loadConsole)
 }

@@ -6,7 +6,7 @@ import {
 } from '../../../env/process/process-tree.js'
 import { systemClock } from '../../../env/time/clock.js'
 import type { ConsoleLoader } from '../../embedded/control/context.js'
-import { TestCluster } from '../../embedded/embedded-cluster.js'
+import { EmbeddedCluster } from '../../embedded/embedded-cluster.js'
 import type { Seed } from '../../embedded/seed/seed.js'
 import { compareWithRuns } from '../comparison/comparison.js'
 import { GRACE_MS } from '../disturbances/deployment.js'
@@ -142,7 +142,7 @@ class Trial {
     const clock = this.#clock
     this.#ports = broker.parts.nodes[0]!.running.server.endpoints.map(({ port }) => port)
     if (run !== undefined) this.#service = new Supervisor(() => this.#launch('service', run), clock)
-    if (broker instanceof TestCluster) this.#leadership = new Leadership(broker)
+    if (broker instanceof EmbeddedCluster) this.#leadership = new Leadership(broker)
     this.#probe = new Probe(broker, {
       plan,
       clock,

@@ -1,7 +1,7 @@
 import { ConfigResourceType } from '../../../metadata/config/resource.js'
 import { Admin } from '../../admin/admin.js'
 import { reassign } from '../../admin/reassignments.js'
-import type { TestCluster } from '../../embedded/embedded-cluster.js'
+import type { EmbeddedCluster } from '../../embedded/embedded-cluster.js'
 import { TOPIC, type TopicState } from '../messages.js'
 
 const MIN_ISR = 'min.insync.replicas'
@@ -10,7 +10,7 @@ const MIN_ISR = 'min.insync.replicas'
 export class SandboxTopic {
   readonly admin = new Admin(() => this.cluster.parts.running)
 
-  constructor(private readonly cluster: TestCluster) {}
+  constructor(private readonly cluster: EmbeddedCluster) {}
 
   get state(): TopicState | undefined {
     const assignments = this.#assignments

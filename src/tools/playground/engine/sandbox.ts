@@ -3,7 +3,7 @@ import { systemNetwork } from '../../../env/net/node-network.js'
 import { systemRandom } from '../../../env/random.js'
 import { systemClock } from '../../../env/time/clock.js'
 import { ClusterClient } from '../../cluster-client/cluster-client.js'
-import type { TestCluster } from '../../embedded/embedded-cluster.js'
+import type { EmbeddedCluster } from '../../embedded/embedded-cluster.js'
 import type { LabClusterOptions } from '../../labs/stage.js'
 import { LIMITS, type Outcome, type Publish, type SandboxCommand } from '../messages.js'
 import { describeError } from './describe-error.js'
@@ -45,13 +45,13 @@ export class Sandbox {
   #reported = ''
 
   private constructor(
-    private readonly cluster: TestCluster,
+    private readonly cluster: EmbeddedCluster,
     private readonly publish: Publish,
   ) {
     this.#topic = new SandboxTopic(cluster)
   }
 
-  static async open(cluster: TestCluster, publish: Publish): Promise<Sandbox> {
+  static async open(cluster: EmbeddedCluster, publish: Publish): Promise<Sandbox> {
     const sandbox = new Sandbox(cluster, publish)
     await sandbox.#topic.create()
     await sandbox.#addGroup()

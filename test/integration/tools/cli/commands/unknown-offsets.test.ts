@@ -11,7 +11,7 @@ import {
   type GroupDetail,
   groupDetail,
 } from '../../../../../src/tools/diagnostics/diagnosis/evidence/group-detail.js'
-import { TestBroker } from '../../../../../src/tools/embedded/embedded-broker.js'
+import { EmbeddedBroker } from '../../../../../src/tools/embedded/embedded-broker.js'
 import { assertMatch } from '../../../../support/assert-match.js'
 import { kafkaAt, startKafka, startKafkaCluster } from '../../../../support/client/kafka-fixture.js'
 import { freePort } from '../../../../support/ports.js'
@@ -81,7 +81,7 @@ t.test("a separately started node marks its followers' offsets", async (t) => {
       'share.coordinator.state.topic.replication.factor': '1',
       'share.coordinator.state.topic.min.isr': '1',
     }
-    const node = await TestBroker.start({ controlPort: 0 }, loadConsole, {
+    const node = await EmbeddedBroker.start({ controlPort: 0 }, loadConsole, {
       properties: new Map(Object.entries(properties)),
       disk: new MemoryDisk(2 ** 30),
       clusterId: 'c2Ftc2EtdGVzdC1jbHVzdA',

@@ -9,7 +9,7 @@ import { type DiagramState, TAIL_OFFSETS } from '../../../../../src/tools/consol
 import { PartitionSelector } from '../../../../../src/tools/console/diagram/selection.js'
 import { localConsole } from '../../../../../src/tools/console/local-console.js'
 import type { ControlContext } from '../../../../../src/tools/embedded/control/context.js'
-import { TestCluster } from '../../../../../src/tools/embedded/embedded-cluster.js'
+import { EmbeddedCluster } from '../../../../../src/tools/embedded/embedded-cluster.js'
 import { assertMatch } from '../../../../support/assert-match.js'
 import { clientOf, producerOf, safeDisconnect } from '../../../../support/clients/kafkajs.js'
 import { until } from '../../../../support/until.js'
@@ -29,7 +29,7 @@ function consoleAt(url: string) {
 /** Starts a cluster, and exposes the context of its console. */
 async function observedCluster(t: Test, options: ClusterOptions) {
   let context: ControlContext | undefined
-  const cluster = await TestCluster.start(
+  const cluster = await EmbeddedCluster.start(
     { controlPort: 0, ...options },
     async () => (given, failureOf) => {
       context = given

@@ -4,7 +4,7 @@ import { systemHttp } from '../../../../../src/env/net/node-http.js'
 import { startBroker } from '../../../../../src/index.js'
 import { LIMITS } from '../../../../../src/tools/embedded/control/control-server.js'
 import { COMMAND_USER_AGENT } from '../../../../../src/tools/embedded/control/endpoint.js'
-import type { TestBroker } from '../../../../../src/tools/embedded/embedded-broker.js'
+import type { EmbeddedBroker } from '../../../../../src/tools/embedded/embedded-broker.js'
 import { lazyHandler } from '../../../../../src/tools/http/lazy-handler.js'
 import { ControlFixture, RawHttp } from '../../../../support/harness/control/control-fixture.js'
 import { until } from '../../../../support/until.js'
@@ -91,7 +91,7 @@ t.test('a failed load is reported, and repeated for the next request', async (t)
 })
 
 t.test("a command's request counts as use, also if it loads the console", async (t) => {
-  const broker = (await startBroker()) as TestBroker
+  const broker = (await startBroker()) as EmbeddedBroker
   t.teardown(() => broker.close())
   const response = await fetch(`${broker.consoleUrl}api/topics`, {
     headers: { 'user-agent': COMMAND_USER_AGENT },

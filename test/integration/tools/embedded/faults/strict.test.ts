@@ -3,7 +3,7 @@ import type { Clock } from '../../../../../src/env/time/clock.js'
 import { startBroker, startCluster } from '../../../../../src/index.js'
 import { ApiKey, type ApiName } from '../../../../../src/protocol/api-keys.js'
 import { errorsIn } from '../../../../../src/tools/cluster-client/response-errors.js'
-import type { TestBroker } from '../../../../../src/tools/embedded/embedded-broker.js'
+import type { EmbeddedBroker } from '../../../../../src/tools/embedded/embedded-broker.js'
 import { StrictProfile } from '../../../../../src/tools/embedded/faults/strict/strict-profile.js'
 import { containing } from '../../../../support/assert-match.js'
 import { batchOf } from '../../../../support/requests/fixtures.js'
@@ -52,7 +52,7 @@ function connect(t: Test, { bootstrapServers }: { bootstrapServers: string }, cl
 
 /** Starts a broker whose transient states expire only when the test changes `time.ms`. */
 async function startWithManualTime(t: Test) {
-  const broker = (await startBroker({ seed })) as unknown as TestBroker
+  const broker = (await startBroker({ seed })) as unknown as EmbeddedBroker
   t.teardown(() => broker.close())
   const time = { ms: 0 }
   const strict = new StrictProfile({ monotonicMs: () => time.ms } as Clock, () => {})

@@ -1,13 +1,13 @@
 import t from 'tap'
 import { loadConsole } from '../../../../../src/tools/console/load-console.js'
-import { TestBroker } from '../../../../../src/tools/embedded/embedded-broker.js'
+import { EmbeddedBroker } from '../../../../../src/tools/embedded/embedded-broker.js'
 
 t.test('every listener keeps its free port across a restart', async (t) => {
   const config = {
     listeners: 'PLAINTEXT://127.0.0.1:0,other://127.0.0.1:0',
     'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,OTHER:PLAINTEXT',
   }
-  const broker = await TestBroker.start({ config }, loadConsole)
+  const broker = await EmbeddedBroker.start({ config }, loadConsole)
   t.teardown(() => broker.close())
   const ports = () => broker.endpoints.map(({ port }) => port)
   const before = ports()
