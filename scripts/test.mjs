@@ -10,7 +10,14 @@ import { parts } from './test/parts.mjs'
 import { addCounts, formatCounts, noCounts } from './test/results.mjs'
 import { buildTap, formatTimes, runTap } from './test/run-tap.mjs'
 import { runQueue } from './test/schedule.mjs'
-import { environmentOf, isAmong, needsCommand, ownerOf, runsNpm } from './test/selection.mjs'
+import {
+  environmentOf,
+  isAmong,
+  needsCommand,
+  ownerOf,
+  runsNpm,
+  selectFiles,
+} from './test/selection.mjs'
 import { describeMissingTool, missingTool, nodeBinary } from './test/tools.mjs'
 
 /** Many short processes share few cores, so V8's background threads cost more than they save. */
@@ -68,7 +75,9 @@ function printHelp() {
     'Soak parts (--soak)': partsOf('soak'),
   }
   for (const [title, listed] of Object.entries(sections)) {
-    const rows = listed.map(({ name, files }) => `  ${name.padEnd(35)}${files.join(', ')}`)
+    const rows = listed.map(({ name, files, slow }) => {
+      return `  ${name.padEnd(35)}${files.join(', ')}${slow ? ' (*.slow.test.ts)' : ''}`
+    })
     console.log(`\n${title}:\n${rows.sort().join('\n')}`)
   }
 }
@@ -88,10 +97,7 @@ function usageError(message) {
   process.exit(2)
 }
 
-const filesOf = ({ files, without = [] }) =>
-  files.flatMap((path) =>
-    testFiles.filter((file) => isAmong([path], file) && !isAmong(without, file)),
-  )
+const filesOf = (part) => selectFiles(part, testFiles)
 
 /** Finds the test files for a file or folder in test/, or for a fragment of a path. */
 function filesMatching(name) {
@@ -186,12 +192,12 @@ if (flags.coverage) rmSync(COVERAGE, { recursive: true, force: true })
 
 const totals = noCounts()
 if (names.length === 0) {
-  const assigned = new Set(parts.flatMap(filesOf))
+  const assigned = new Set(parts.filter(({ node }) => !node).flatMap(filesOf))
   for (const file of testFiles.filter((file) => !assigned.has(file))) {
     console.log(`not ok ${file} never runs: add it to a part in scripts/test/parts.mjs`)
     totals.failed++
   }
-  for (const path of parts.flatMap(({ files, without = [] }) => [...files, ...without])) {
+  for (const path of parts.flatMap(({ files }) => files)) {
     if (testFiles.some((file) => isAmong([path], file))) continue
     console.log(`not ok scripts/test/parts.mjs lists ${path}, which matches no test file`)
     totals.failed++

@@ -137,6 +137,18 @@ t.test('--help lists the parts, and a file has the Kafka release of its part', a
   t.equal(environmentOf(ownerOf('build/test/oracle/live.test.js')).SAMSA_TEST_KAFKA, latest)
 })
 
+t.test('a file belongs to the part with the longest path and its speed', async (t) => {
+  const { ownerOf } = await import(pathToFileURL('scripts/test/selection.mjs').href)
+  const partOf = (path: string) => ownerOf(`build/test/${path}.test.js`).name
+  t.equal(partOf('integration/tools/new'), 'integration')
+  t.equal(partOf('integration/tools/new.slow'), 'slow-integration')
+  t.equal(partOf('unit/env/new.slow'), 'slow-unit', 'not node-26, which only repeats files')
+  t.equal(partOf('integration/tools/labs/labs.slow'), 'labs-whole')
+  t.equal(partOf('e2e/cli/new'), 'command')
+  t.equal(partOf('e2e/cli/completion'), 'shells')
+  t.equal(partOf('simulation/waits/new'), 'wait-simulation')
+})
+
 t.test('parts run concurrently only up to a total weight', async (t) => {
   const { runQueue } = await import(pathToFileURL('scripts/test/schedule.mjs').href)
   const weights: Record<string, number> = { huge: 9, heavy1: 2, heavy2: 2, light1: 1, light2: 1 }

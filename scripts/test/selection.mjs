@@ -23,10 +23,38 @@ export const isAmong = (paths, file) =>
 export const needsCommand = (file) => !isAmong(IN_PROCESS, file)
 export const runsNpm = (file) => isAmong(WITH_NPM, file)
 
+/** Returns the length of the part's path that has the file, or 0. */
+function matchLength(part, file) {
+  const isPartsSpeed = file.endsWith('.slow.test.js') === (part.slow ?? false)
+  const matching = part.files.filter((path) => {
+    if (file === `build/test/${path}.test.js`) return true
+    return isPartsSpeed && file.startsWith(`build/test/${path}/`)
+  })
+  return Math.max(0, ...matching.map((path) => path.length))
+}
+
+/** Returns the part with the longest path that has the file, if any. */
+function findOwner(file) {
+  let owner
+  let longest = 0
+  for (const part of parts) {
+    const length = part.node ? 0 : matchLength(part, file)
+    if (length > longest) {
+      owner = part
+      longest = length
+    }
+  }
+  return owner
+}
+
+/** Returns those of the compiled `files` that a part runs. */
+export function selectFiles(part, files) {
+  return part.files.flatMap((path) =>
+    files.filter((file) => isAmong([path], file) && (part.node || findOwner(file) === part)),
+  )
+}
+
 /** Returns the part that selects a file's tools. A new file without a part runs like a quick one. */
-export const ownerOf = (file) =>
-  parts.find(
-    ({ files, without = [], node }) => !node && isAmong(files, file) && !isAmong(without, file),
-  ) ?? parts.find(({ tier }) => tier === 'quick')
+export const ownerOf = (file) => findOwner(file) ?? parts.find(({ tier }) => tier === 'quick')
 
 export const environmentOf = (part) => ({ ...toolEnvironment, ...kafkaEnvironment(part) })
