@@ -1,7 +1,8 @@
 // Attributes connections to group members. A Fetch request names no member, most clients fetch on a
 // separate connection, and default clients share one client id. This file has the rules for waits,
-// resets and the tap, whose evidence comes from live requests (`FetchWatch`) or from a capture. The sentences
-// of the diagnosis have their own, in `diagnosis/activity/consumer-runs.ts`.
+// resets, the tap, the console and the diagnosis's checks. Their evidence comes from live requests
+// (`FetchWatch`) or from a capture. The diagnosis's sentences about clients have their own rules,
+// in `diagnosis/activity/consumer-runs.ts`.
 
 /** The APIs that maintain group membership. */
 export const MEMBERSHIP_APIS: ReadonlySet<string> = new Set([
