@@ -4,6 +4,7 @@ import type { TopicPartition } from '../../../protocol/topic-partition.js'
 import { evictOldest } from './bounds.js'
 import type { ConnectionHistory } from './connection-history.js'
 
+/** Maximum number of discarded batches that a broker retains. The oldest are evicted. */
 const MAX_WRITES = 1000
 /** Maximum total size of the duplicates that wait for their comparison. Further ones are ignored. */
 const MAX_PENDING_BYTES = 32 * 1024 * 1024

@@ -6,6 +6,7 @@ import type { TopicPartition } from '../../../protocol/topic-partition.js'
 import { bounded, evictOldest } from './bounds.js'
 import type { ConnectionHistory } from './connection-history.js'
 
+/** Maximum number of rejected batches that a broker retains. The oldest are evicted. */
 const MAX_WRITES = 100
 /** Maximum number of fingerprints of one batch. */
 const MAX_FINGERPRINTS = 100
