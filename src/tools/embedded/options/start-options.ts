@@ -73,7 +73,7 @@ export interface BrokerOptions extends SecurityOptions {
    * RunningBrokers.schemaRegistry}.
    */
   readonly schemaRegistry?: boolean | { readonly port?: number }
-  /** A pino or winston logger, or `console`. Without one, only configuration and seed warnings are printed. */
+  /** A pino or winston logger, or `console`. Without one, only configuration, seed and test warnings are printed. */
   readonly logger?: Logger
   /** Called when all of the broker's disks have failed. The broker should then be closed. */
   readonly onFailure?: (error: Error) => void
