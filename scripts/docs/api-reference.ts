@@ -27,19 +27,25 @@ interface Module {
 const SECTIONS: readonly (readonly [title: string, files: RegExp])[] = [
   [
     'Starting a broker',
-    /^testing\/start|^harness\/(api\/running-broker|nodes\/logical-clock|options\/(profiles|start-options#(?!Cluster)))|^env\/logger/,
+    /^tools\/library\/start|^tools\/embedded\/(api\/running-broker|nodes\/logical-clock|options\/(profiles|start-options#(?!Cluster)))|^env\/logger/,
   ],
-  ['Clusters', /^harness\/(api\/running-cluster|options\/(link|start)-options)/],
-  ['Exploration', /^testing\/explore|^explore\/|^observe\/diagnosis\/client-/],
+  ['Clusters', /^tools\/embedded\/(api\/running-cluster|options\/(link|start)-options)/],
+  [
+    'Exploration',
+    /^tools\/library\/explore|^tools\/explore\/|^tools\/diagnostics\/diagnosis\/client-/,
+  ],
   [
     'Client options',
-    /^harness\/api\/(client-options|kafkajs-log)|^harness\/nodes\/security\/client-/,
+    /^tools\/embedded\/api\/(client-options|kafkajs-log)|^tools\/embedded\/nodes\/security\/client-/,
   ],
-  ['Waiting', /^harness\/(api\/expectations|checks\/errors)/],
-  ['Topics, groups and the journal', /^(observe|admin)\//],
-  ['Seeds and snapshots', /^harness\/(seed|snapshot)\/|^record-io\/|^schema-registry\//],
-  ['Faults', /^harness\/faults\/|^util\/name-matcher/],
-  ['Security', /^harness\/options\/(acl-rule|needed-acls|security-options)/],
+  ['Waiting', /^tools\/embedded\/(api\/expectations|checks\/errors)/],
+  ['Topics, groups and the journal', /^tools\/(diagnostics|admin)\//],
+  [
+    'Seeds and snapshots',
+    /^tools\/embedded\/(seed|snapshot)\/|^tools\/record-io\/|^tools\/schema-registry\//,
+  ],
+  ['Faults', /^tools\/embedded\/faults\/|^util\/name-matcher/],
+  ['Security', /^tools\/embedded\/options\/(acl-rule|needed-acls|security-options)/],
   ['Kafka APIs and errors', /^protocol\//],
 ]
 

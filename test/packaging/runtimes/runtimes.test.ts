@@ -233,16 +233,24 @@ t.test("a listener's exception fails only the test that added it", async (t) => 
 
 /** Sources that must stay behind `import()`. */
 const OPTIONAL = [
-  /src\/(cli|labs|playground)\//,
-  /src\/explore\/(?!trial\/join\.ts)/,
-  /src\/console\/(?!load-console)/,
-  /src\/protocol\/reference\//,
-  /src\/harness\/control\/control-handler/,
-  /src\/schema-registry\/(avro\/|protobuf\/|http\/|json\/index|registry\.ts)/,
+  /src\/tools\/(cli|labs|playground)\//,
+  /src\/tools\/explore\/(?!trial\/join\.ts)/,
+  /src\/tools\/console\/(?!load-console)/,
+  /src\/tools\/protocol-reference\//,
+  /src\/tools\/embedded\/control\/control-handler/,
+  /src\/tools\/schema-registry\/(avro\/|protobuf\/|http\/|json\/index|registry\.ts)/,
   /src\/security\/(tls|authority)\//,
   // These are needed synchronously.
   /node_modules\/(?!crc-32|snappyjs|re2js|dot-properties|fastest-levenshtein|@exodus\/bytes\/(?!.*multi-byte)|@bufbuild\/protobuf\/dist\/esm\/(wire|proto-int64))/,
 ]
+
+t.test('each pattern of an optional module matches a source file', async (t) => {
+  const files = readdirSync('src', { recursive: true }).map((file) => `src/${file}`)
+  const stale = OPTIONAL.filter((pattern) => {
+    return pattern.source.startsWith('src') && !files.some((file) => pattern.test(file))
+  })
+  t.strictSame(stale, [])
+})
 
 t.test('an ordinary test loads no optional module', async (t) => {
   // With source maps, the core is loaded with `require` too.
@@ -297,6 +305,6 @@ t.test('the control API does not load the console', (t) => {
 t.test('stack traces have function names, and source positions on request', async (t) => {
   const script = ['-e', "require('samsa').startBroker({ profile: 'x' }).catch(console.log)"]
   await expectRun(t, [process.execPath, ...script], /at checkOptions \(.*samsa\/dist\/lib\//)
-  const mapped = /at checkOptions \(.*samsa\/src\/harness\/options\/check-options\.ts:/
+  const mapped = /at checkOptions \(.*samsa\/src\/tools\/embedded\/options\/check-options\.ts:/
   await expectRun(t, [process.execPath, '--enable-source-maps', ...script], mapped)
 })

@@ -142,7 +142,9 @@ t.test('starting a broker does not load the other commands', async (t) => {
   }
   t.ok(loaded.has('src/tools/cli/parsing/parser.ts'))
   t.strictSame(
-    [...loaded].filter((file) => /^src\/cli\/(commands|context|storage|tools)\//.test(file)),
+    [...loaded].filter((file) =>
+      /^src\/tools\/cli\/(commands|context|storage|kafka-tools)\//.test(file),
+    ),
     [],
   )
 })
