@@ -3,7 +3,7 @@ import { IndexEntries } from './index-entries.js'
 
 /** An int32 offset relative to the base offset, and an int32 file position. */
 const ENTRY_SIZE = 8
-const MAX_RELATIVE_OFFSET = 0x7fffffff
+export const MAX_RELATIVE_OFFSET = 0x7fffffff
 
 /** The position at which a scan for an offset starts. */
 export interface OffsetPosition {

@@ -44,6 +44,10 @@ export class EmbeddedBroker extends EmbeddedKafka implements RunningBroker {
     parts.instruments.begin(setting !== undefined, options)
     if (seeds.length > 0) parts.node.holdClients()
     await parts.start()
+    await setting?.prepare?.(parts.running).catch(async (error: unknown) => {
+      await parts.stop()
+      throw error
+    })
     const broker = new EmbeddedBroker(options, parts, loadConsole, setting)
     try {
       await broker.begin(seeds)

@@ -12,7 +12,7 @@ import { META_PROPERTIES_FILE } from '../../../storage/file-names.js'
 import { withAdvice } from '../../../util/error-message.js'
 import { counted, listed } from '../../../util/format.js'
 import { findControllerMismatch } from '../../embedded/cluster/cluster-directory.js'
-import { hideFromGit, isUnused, protectDirectory } from '../../embedded/nodes/data-protection.js'
+import { hideFromGit, isUnused, protectDirectory } from '../../embedded/seed/data-protection.js'
 import {
   DEFAULT_CLUSTER_DIR,
   DEFAULT_DATA_DIR,

@@ -17,6 +17,7 @@ import {
 } from '../../../node/node-properties.js'
 import type { TopicToCreate } from '../../admin/admin.js'
 import { loadConsole } from '../../console/load-console.js'
+import type { LocalBrokers } from '../../diagnostics/local-broker.js'
 import { EmbeddedBroker } from '../../embedded/embedded-broker.js'
 import type { EmbeddedCluster } from '../../embedded/embedded-cluster.js'
 import type { CliNodeOptions } from '../../embedded/nodes/broker-parts.js'
@@ -44,6 +45,7 @@ import { selectClusterId } from './options/container.js'
 import { type OwnRecord, selectLocalAddress } from './own-record.js'
 import { protectionOf } from './project-data.js'
 import type { SecuredStartOptions } from './security/start-secured.js'
+import { shareRetention } from './shared-retention.js'
 import { startController } from './start-controller.js'
 
 /** The options that need a broker, with their flags. */
@@ -101,6 +103,10 @@ async function startNode(
       clusterId,
       security,
       cleanupHold: args.cleanupHold,
+      prepare: args.isLocal
+        ? (running: LocalBrokers) =>
+            shareRetention(running, properties, args.controllerPort !== undefined)
+        : undefined,
       ...containerAccess(args, logger),
       isClusterProcess: process.env[NODE_VARIABLE] !== undefined,
     }

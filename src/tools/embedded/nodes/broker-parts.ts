@@ -15,7 +15,7 @@ import {
   nodeProperties,
 } from '../../../node/node-properties.js'
 import { configTexts } from '../../admin/config-texts.js'
-import type { LocalBroker } from '../../diagnostics/local-broker.js'
+import type { LocalBroker, LocalBrokers } from '../../diagnostics/local-broker.js'
 import { isolateCallback } from '../checks/user-callback.js'
 import type { FaultSpec } from '../faults/fault-spec.js'
 import { FaultyDisk } from '../faults/faulty-disk.js'
@@ -41,6 +41,8 @@ export interface CliNodeOptions extends NodeConfiguration {
   /** The topics of `KAFKA_CREATE_TOPICS`, which are created before the seeds are applied. */
   readonly declaredTopics?: LoadedSeed | undefined
   readonly cleanupHold?: CleanupHold | undefined
+  /** Runs before the seeds. A reset keeps the broker configs that it sets. */
+  readonly prepare?: ((running: LocalBrokers) => Promise<void>) | undefined
   /** Faults to inject at startup. */
   readonly faults?: readonly FaultSpec[]
   /** Must match the properties (default: no security). */

@@ -17,6 +17,7 @@ import {
   stricterSettings,
   UNKNOWN_LIMIT,
 } from './cleanup-settings.js'
+import { clusterDirectoryOf } from './data-protection.js'
 import { type KeptTopic, SeedRecord } from './seed-record.js'
 import { openHistory } from './seed-tracker.js'
 
@@ -73,11 +74,12 @@ export class CleanupHold {
 
   /** Stores the topics' earlier settings before a seed changes them, so that they outlast a failed start. */
   beforeSeeds(running: LocalBrokers): void {
-    const { metadata, logger } = running.services
+    const { metadata } = running.services
     const record = new SeedRecord(running)
     this.#isManaged = this.options.isManaged || record.history?.isManaged || hasMarker(running)
     if (!this.#isManaged) return
     const history = openHistory(record, running)
+    const records = recordsOf(running)
     const defaults = cleanupSettings(running.services)
     const lastDefaults = this.#completed(history.cleanup, defaults)
     for (const topic of metadata.topicsByName.values()) {
@@ -89,12 +91,13 @@ export class CleanupHold {
       const unconfirmed =
         history.kept === undefined ? this.options.unconfirmed?.[topic.id] : undefined
       const settings = unconfirmed === undefined ? [last] : [{ ...last, ...unconfirmed }, last]
-      this.#kept.set(topic.id, { settings: history.kept?.[topic.id]?.settings ?? settings })
+      const held = records.map((each) => each.history?.kept?.[topic.id]).find(Boolean)
+      this.#kept.set(topic.id, { settings: held?.settings ?? settings })
     }
-    history.isManaged = true
-    history.cleanup = defaults
-    history.kept = Object.fromEntries(this.#kept)
-    record.trySave(logger)
+    for (const each of records) {
+      openHistory(each, running).isManaged = true
+      this.#save(each, running)
+    }
   }
 
   /** Starts the clean-up of all topics that are not held. Call this when the seeds are applied. */
@@ -145,7 +148,7 @@ export class CleanupHold {
 
   /** Removes the earlier settings that no longer matter, and stores the defaults. */
   #update(running: LocalBrokers): void {
-    const { metadata, logger } = running.services
+    const { metadata } = running.services
     const stricter: StricterSetting[] = []
     for (const [id, kept] of this.#kept) {
       const topic = metadata.topicsById.get(id)
@@ -157,11 +160,14 @@ export class CleanupHold {
     }
     this.stricter = stricter
     this.gate.heldTopics = new Set(this.#kept.keys())
-    const record = new SeedRecord(running)
+    for (const record of recordsOf(running)) this.#save(record, running)
+  }
+
+  #save(record: SeedRecord, { services }: LocalBrokers): void {
     if (record.history === undefined) return
     record.history.kept = Object.fromEntries(this.#kept)
-    record.history.cleanup = cleanupSettings(running.services)
-    record.trySave(logger)
+    record.history.cleanup = cleanupSettings(services)
+    record.trySave(services.logger)
   }
 
   /** Leaves a topic those earlier settings that retain more than its current ones, and adds these. */
@@ -207,6 +213,10 @@ export class CleanupHold {
   }
 }
 
+/** Each broker of a cluster stores the settings, because the next start can run it in its own process. */
+const recordsOf = ({ each }: LocalBrokers): SeedRecord[] =>
+  each.map((services) => new SeedRecord({ services }))
+
 const ownConfigs = (
   { services }: LocalBrokers,
   { name }: TopicImage,
@@ -222,7 +232,7 @@ function isEmpty({ each }: LocalBrokers, { name, partitions }: TopicImage): bool
 /** Tests whether a project has used the data. The marker of a cluster is in the parent of its nodes. */
 function hasMarker({ services: { disk, logs } }: LocalBrokers): boolean {
   const { path } = logs.metadataDirectory
-  return [path, path.replace(/[\\/](broker|controller)-\d+$/, '')].some((each) =>
+  return [path, clusterDirectoryOf(path)].some((each) =>
     disk.stat(`${each}/${PROJECT_MARKER_FILE}`),
   )
 }

@@ -1,6 +1,12 @@
 // Writes batches to a log at their own offsets. Snapshots and clones both load their records this way.
 
-import { batchesOf, setPartitionLeaderEpoch } from '../../../protocol/records/index.js'
+import {
+  baseOffset,
+  batchesOf,
+  lastOffset,
+  setPartitionLeaderEpoch,
+} from '../../../protocol/records/index.js'
+import { MAX_RELATIVE_OFFSET } from '../../../storage/index/offset-index.js'
 import { completed } from '../../../util/completed.js'
 import type { LocalBrokers } from '../../diagnostics/local-broker.js'
 
@@ -33,12 +39,26 @@ async function append(running: LocalBrokers, copy: PartitionCopy): Promise<void>
   for await (const batches of copy.slices) {
     isEmpty = false
     for (const at of batchesOf(batches)) setPartitionLeaderEpoch(batches, at, partition.leaderEpoch)
-    await completed((done) => partition.appendWithOffsets(batches, done))
+    for (const run of runsForOneSegment(batches)) {
+      await completed((done) => partition.appendWithOffsets(run, done))
+    }
   }
   if (isEmpty && copy.endOffset > log.logEndOffset) {
     await completed((done) => log.truncateFullyAndStartAt(copy.endOffset, done))
     log.updateHighWatermark(copy.endOffset)
   }
+}
+
+/** Splits batches at a gap that exceeds the offsets of one segment, because a log rolls only between appends. */
+function runsForOneSegment(batches: Buffer): Buffer[] {
+  const runs: Buffer[] = []
+  let start = 0
+  for (const at of batchesOf(batches)) {
+    if (lastOffset(batches, at) - baseOffset(batches, start) <= MAX_RELATIVE_OFFSET) continue
+    runs.push(batches.subarray(start, at))
+    start = at
+  }
+  return [...runs, batches.subarray(start)]
 }
 
 /** The log start offset cannot advance into the appended records before they are committed. */

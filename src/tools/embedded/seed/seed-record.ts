@@ -75,7 +75,7 @@ export class SeedRecord {
   readonly #disk: Disk
   #text: string
 
-  constructor({ services: { disk, logs } }: LocalBrokers) {
+  constructor({ services: { disk, logs } }: Pick<LocalBrokers, 'services'>) {
     this.#disk = disk
     this.#path = `${logs.metadataDirectory.path}/${SEED_RECORD_FILE}`
     this.#text = disk.readFile(this.#path)?.toString() ?? ''

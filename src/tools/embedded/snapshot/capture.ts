@@ -1,11 +1,17 @@
 import { RecordState } from '../../../broker/share/run-list.js'
 import { ConfigResourceType } from '../../../metadata/config/resource.js'
 import type { MetadataImage } from '../../../metadata/image.js'
-import { batchesOf, nextBatch, nextOffset } from '../../../protocol/records/index.js'
-import { UnfinishedTransactions } from '../../../protocol/records/unfinished-transactions.js'
+import {
+  batchesOf,
+  batchSize,
+  isControl,
+  isTransactional,
+  nextBatch,
+  nextOffset,
+  producerId,
+} from '../../../protocol/records/index.js'
 import { type Log, readIfRetained } from '../../../storage/log/log.js'
 import { committedOffsets } from '../../admin/inspect/groups.js'
-import { AbortedTransactions } from '../../cluster-client/consumer/aborted-transactions.js'
 import { sharedPartitions } from '../../diagnostics/inspect/share-deliveries.js'
 import type { LocalBrokers } from '../../diagnostics/local-broker.js'
 import type { CleanupHold } from '../seed/cleanup-hold.js'
@@ -101,30 +107,48 @@ async function captureTopic(running: LocalBrokers, name: string): Promise<TopicS
   return { name, partitionCount, configs, partitions }
 }
 
-/** Copies up to the last stable offset, because open transactions could never complete after a restore. */
+/** Copies the committed records, except those of open transactions, which could never complete after a restore. */
 async function capturePartition(log: Log): Promise<PartitionSnapshot> {
-  const { partition, logStartOffset, lastStableOffset: endOffset } = log
+  const { partition, logStartOffset, lastStableOffset, highWatermark } = log
+  const stable = await readSlices(log, logStartOffset, lastStableOffset)
+  const unstable = await readSlices(log, lastStableOffset, highWatermark)
+  if (stable === undefined || unstable === undefined) return capturePartition(log)
+  const later = withoutOpenTransactions(unstable)
+  const endOffset = later.length === 0 ? lastStableOffset : nextOffset(later.at(-1)!, 0)
+  return { partition, logStartOffset, endOffset, slices: [...stable, ...later] }
+}
+
+/** @returns undefined if records of the range were deleted meanwhile */
+async function readSlices(log: Log, from: number, until: number): Promise<Buffer[] | undefined> {
   const slices: Buffer[] = []
-  const unfinished = new UnfinishedTransactions()
-  let offset = logStartOffset
-  while (offset < endOffset) {
+  let offset = from
+  while (offset < until) {
     const slice = await readIfRetained(log, offset, () =>
-      log.readCommitted(offset, SLICE_BYTES, endOffset, true),
+      log.read(offset, SLICE_BYTES, until, true),
     )
-    if (slice === undefined) return capturePartition(log)
+    if (slice === undefined) return undefined
     const whole = Buffer.from(slice.records.subarray(0, wholeBytes(slice.records)))
     slice.release()
     if (whole.length === 0) break
-    const aborted = new AbortedTransactions(slice.abortedTransactions)
-    for (const at of batchesOf(whole)) {
-      unfinished.add(whole, at, aborted.has(whole, at))
-      offset = nextOffset(whole, at)
-    }
+    for (const at of batchesOf(whole)) offset = nextOffset(whole, at)
     slices.push(whole)
   }
-  const markers = unfinished.markers(endOffset)
-  slices.push(...markers)
-  return { partition, logStartOffset, endOffset: endOffset + markers.length, slices }
+  return slices
+}
+
+/** Returns each batch, unless it is transactional and no marker of its producer follows. */
+function withoutOpenTransactions(slices: readonly Buffer[]): Buffer[] {
+  const batches = slices.flatMap((slice) =>
+    [...batchesOf(slice)].map((at) => slice.subarray(at, at + batchSize(slice, at))),
+  )
+  const lastMarkers = new Map<number, number>()
+  for (const [index, batch] of batches.entries()) {
+    if (isControl(batch, 0)) lastMarkers.set(producerId(batch, 0), index)
+  }
+  return batches.filter((batch, index) => {
+    if (!isTransactional(batch, 0)) return true
+    return index <= (lastMarkers.get(producerId(batch, 0)) ?? -1)
+  })
 }
 
 function wholeBytes(records: Buffer): number {

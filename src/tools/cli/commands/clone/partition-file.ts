@@ -12,11 +12,11 @@ import {
   recordsCount,
 } from '../../../../protocol/records/index.js'
 import { truncatedBatch } from '../../../../protocol/records/truncated-batch.js'
-import { UnfinishedTransactions } from '../../../../protocol/records/unfinished-transactions.js'
 import { partitionName } from '../../../../protocol/topic-partition.js'
 import type { OffsetRange } from '../../../cluster-client/consumer/fetched-records.js'
 import type { ClonedPartition } from '../../../embedded/seed/clone/description.js'
 import { type BatchSource, type FetchedBatches, requireCurrentFormat } from './batch-source.js'
+import { UnfinishedTransactions } from './unfinished-transactions.js'
 
 export interface CopyListener {
   /** Receives each batch with data records. */

@@ -95,7 +95,7 @@ async function format(call: CommandContext<typeof OPTIONS>): Promise<CommandOutp
   const { nodeStorage } = await import('../../storage/node-storage.js')
   const { formatStorage } = await import('../../storage/format.js')
   const { storedClusterId } = await import('../../storage/log-directories.js')
-  const { isUnused, protectDirectory } = await import('../../../embedded/nodes/data-protection.js')
+  const { isUnused, protectDirectory } = await import('../../../embedded/seed/data-protection.js')
   const modes = QUORUM_MODES.filter(isGiven)
   if (modes.length > 1) throw new UsageError(`--${modes[0]} cannot be used with --${modes[1]}`)
   const node = [

@@ -1,4 +1,3 @@
-import type { Disk } from '../../../../env/disk/disk.js'
 import {
   baseOffset,
   batchesOf,
@@ -13,6 +12,7 @@ import type { Admin } from '../../../admin/admin.js'
 import type { LocalBrokers } from '../../../diagnostics/local-broker.js'
 import { missingVersions, registerCopies } from '../../../record-io/schemas/schema-copy.js'
 import type { SchemaRegistry } from '../../../schema-registry/registry.js'
+import { clusterDirectoryOf, protectDirectory } from '../data-protection.js'
 import { loadPartitions, type PartitionCopy } from '../partition-copy.js'
 import { hasHadRecords } from '../seed-tracker.js'
 import type { ClonedPartition, ClonedTopic } from './description.js'
@@ -79,9 +79,7 @@ export class CloneLoader {
   async load(filled: ReadonlySet<string>, groupIds: readonly string[]): Promise<void> {
     const { topics, groups, subjects } = this.clone.description
     const { running, admin, registry } = this.target
-    const { disk, config } = running.services
-    // Like the clone itself, its copy is only for its owner.
-    for (const directory of config.current.logDirs) makePrivate(disk, directory)
+    protectCopy(running)
     if (subjects.length > 0) await registerCopies(await registry!(), subjects)
     const shifts = new Map(topics.map((topic) => [topic.name, this.#shiftsOf(topic)]))
     const copies = topics
@@ -154,11 +152,11 @@ export class CloneLoader {
   }
 }
 
-function makePrivate(disk: Disk, directory: string): void {
-  try {
-    disk.makePrivate?.(directory)
-  } catch {
-    // Another user owns the directory, and has chosen its mode.
+/** Like the clone itself, its copy is only for its owner, and git ignores it. */
+function protectCopy({ services, isLocalOnly }: LocalBrokers): void {
+  if (services.disk.isMemoryStore) return
+  for (const directory of services.config.current.logDirs) {
+    protectDirectory(isLocalOnly ? directory : clusterDirectoryOf(directory), true)
   }
 }
 

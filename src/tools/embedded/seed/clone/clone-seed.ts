@@ -2,12 +2,17 @@ import { jsonDigest } from '../digests.js'
 import type { LoadedSeed } from '../loaded-seed.js'
 import type { GroupSeed } from '../seed.js'
 import type { SeedStorage } from '../seed-storage.js'
-import type { ClonedGroup, ClonedTopic } from './description.js'
+import type { ClonedGroup } from './description.js'
 import { StoredClone } from './stored-clone.js'
 
 const FOREVER = '9223372036854775807'
-const NO_RETENTION = { 'retention.ms': '-1', 'retention.bytes': '-1' }
-const NO_COMPACTION = { 'min.compaction.lag.ms': FOREVER, 'max.compaction.lag.ms': FOREVER }
+/** They cover both policies, because another seed or a broker setting can select the policy. */
+const NO_CLEANUP = {
+  'retention.ms': '-1',
+  'retention.bytes': '-1',
+  'min.compaction.lag.ms': FOREVER,
+  'max.compaction.lag.ms': FOREVER,
+}
 
 /** Verifies a clone, and describes its topics and groups as a seed. @throws TypeError */
 export async function readClone(path: string, storage: SeedStorage): Promise<LoadedSeed> {
@@ -17,8 +22,8 @@ export async function readClone(path: string, storage: SeedStorage): Promise<Loa
   return {
     clone,
     topics: Object.fromEntries(
-      topics.map((topic) => {
-        return [topic.name, { partitions: topic.partitions.length, configs: keepingConfigs(topic) }]
+      topics.map(({ name, partitions, configs }) => {
+        return [name, { partitions: partitions.length, configs: { ...configs, ...NO_CLEANUP } }]
       }),
     ),
     groups: Object.fromEntries(groups.map((group) => [group.groupId, groupSeed(group)])),
@@ -26,16 +31,6 @@ export async function readClone(path: string, storage: SeedStorage): Promise<Loa
       withRecords.map(({ name, partitions }) => [name, () => jsonDigest(partitions)]),
     ),
     locate: ({ message }) => `${path}: ${message}`,
-  }
-}
-
-/** Returns the source's configs, except those by which the broker would remove the records. */
-function keepingConfigs({ configs }: ClonedTopic): Record<string, string> {
-  const policy = configs['cleanup.policy'] ?? 'delete'
-  return {
-    ...configs,
-    ...(policy.includes('delete') && NO_RETENTION),
-    ...(policy.includes('compact') && NO_COMPACTION),
   }
 }
 

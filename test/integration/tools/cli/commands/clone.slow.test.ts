@@ -1,4 +1,5 @@
 import {
+  chmodSync,
   cpSync,
   existsSync,
   readdirSync,
@@ -173,7 +174,7 @@ t.test('the range starts at the groups, and a compacted topic is whole', async (
   t.strictSame(await ranges('--from', 'latest'), [300, 300, 2], 'it is also empty')
 })
 
-t.test('a clone or a snapshot ends before an open transaction, and leaves none open', async (t) => {
+t.test('a clone ends before an open transaction, and a snapshot omits it', async (t) => {
   await using source = await startBroker({ seed: { topics: { orders: {} } } })
   const transactions = []
   for (const transactionalId of ['committed', 'aborted', 'open']) {
@@ -192,8 +193,16 @@ t.test('a clone or a snapshot ends before an open transaction, and leaves none o
   await restored.restore(await source.snapshot())
   for (const copy of [loaded, restored]) {
     t.match(await read(t, copy, 'orders', 'read_committed'), { length: 1, 0: /committed/ })
-    t.strictSame(rangeOf(copy, 'orders'), [[0, 4]])
   }
+  t.strictSame(rangeOf(loaded, 'orders'), [[0, 4]])
+  t.strictSame(rangeOf(restored, 'orders'), [[0, 5]])
+
+  await source.topic('orders').produce('behind')
+  await transactions[2]!.send({ topic: 'orders', messages: [{ value: 'still open' }] })
+  await restored.restore(await source.snapshot())
+  const all = await read(t, restored, 'orders', 'read_uncommitted')
+  assertMatch(t, all, [/^0 .*committed/, /^1 .*aborted/, /^5 .*behind/])
+  t.strictSame(rangeOf(restored, 'orders'), [[0, 6]], 'no transaction is open')
 })
 
 t.test('a range can start and end in a gap, and a batch can exceed a read', async (t) => {
@@ -461,4 +470,48 @@ t.test('a clone has only the records of its range, and their copy is private', a
 
   const empty = await clone(t, source, '--topics', 'orders', '--from', '500')
   t.match(empty.notes.join(), /range has no records/)
+})
+
+t.test("the copy in a cluster's directory is private, and git ignores it", async (t) => {
+  const directory = temporaryDirectory(t)
+  await (await startCluster({ brokers: 2, directory })).close()
+  rmSync(join(directory, '.gitignore'))
+  chmodSync(directory, 0o755)
+  await (await startCluster({ brokers: 2, directory, seed: STORED })).close()
+  if (!isWindows) t.equal(statSync(directory).mode & 0o077, 0)
+  t.match(readFileSync(join(directory, '.gitignore'), 'utf8'), /^\*$/m)
+})
+
+t.test("another seed's cleanup policy removes no record of a clone", async (t) => {
+  const records = ['a', 'b'].map((value) => ({ key: 'k', value }))
+  await using source = await startBroker({ seed: { topics: { orders: { records } } } })
+  const { directory } = await clone(t, source, '--topics', 'orders')
+  const compacted = { topics: { orders: { configs: { 'cleanup.policy': 'compact' } } } }
+  await using copy = await startBroker({ seed: [compacted, directory], clock: 'virtual' })
+  for (const value of ['c', 'd']) {
+    await copy.clock.advance('8d')
+    await copy.topic('orders').produce({ key: 'other', value })
+  }
+  await copy.clock.advance('1h')
+  t.equal(await copy.topic('orders').count(), 4)
+})
+
+t.test('a gap can exceed the offsets of a segment', async (t) => {
+  await using source = await startBroker({ seed: { topics: { orders: { records: numbered(1) } } } })
+  const snapshot = await source.snapshot()
+  const offsets = [0, 3e9, 3e9 + 1]
+  const slices = offsets.map((baseOffset) =>
+    buildBatch({ baseOffset, timestamp: 1, records: [{ value: Buffer.from('x') }] }),
+  )
+  const partitions = [{ partition: 0, logStartOffset: 0, endOffset: 3e9 + 2, slices }]
+  await source.restore({ ...snapshot, topics: [{ ...snapshot.topics[0]!, partitions }] } as never)
+  const { directory: seed } = await clone(t, source, '--topics', 'orders', '--max-size', '1000GB')
+  const directory = temporaryDirectory(t)
+  const copy = await startBroker({ seed, directory })
+  t.teardown(() => copy.close())
+  await copy.topic('orders').produce('later')
+  await copy.close()
+  await using restarted = await startBroker({ directory })
+  const stored = (await restarted.topic('orders').records()).map(({ offset }) => offset)
+  t.strictSame(stored, [...offsets, 3e9 + 2])
 })

@@ -5,8 +5,11 @@ import {
   producerEpoch,
   producerId,
   recordsCount,
-} from './batch.js'
-import { buildEndTxnMarker, ControlRecordType } from './control-records.js'
+} from '../../../../protocol/records/batch.js'
+import {
+  buildEndTxnMarker,
+  ControlRecordType,
+} from '../../../../protocol/records/control-records.js'
 
 interface Transaction {
   readonly producerEpoch: number

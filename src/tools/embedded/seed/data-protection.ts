@@ -6,6 +6,10 @@ import { NodeDisk } from '../../../env/disk/node-disk.js'
 /** Without the comment, the file marks the data of a project of release 0.7.0. */
 const GITIGNORE = '# The data of a samsa broker\n*\n'
 
+/** Returns the parent of a directory that belongs to a node of `--brokers`, or else the directory itself. */
+export const clusterDirectoryOf = (directory: string): string =>
+  directory.replace(/[\\/](broker|controller)-\d+$/, '')
+
 export function hideFromGit(directory: string): void {
   try {
     writeNewFile(`${directory}/.gitignore`, GITIGNORE)
