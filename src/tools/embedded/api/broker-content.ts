@@ -268,7 +268,12 @@ export class BrokerContent {
       await (options.keepTopics ? this.#refill(seeds) : this.#applyStartupSeeds(seeds, true))
       this.#noteSeeds(seeds)
       const topics = new Set(this.options.topics())
-      return { ...replaced, topics: replaced.topics.filter((name) => !topics.has(name)), undo }
+      const groups = new Set(await groupIds(this.options.running()))
+      return {
+        topics: replaced.topics.filter((name) => !topics.has(name)),
+        groups: replaced.groups.filter((groupId) => !groups.has(groupId)),
+        undo,
+      }
     })
   }
 
@@ -351,7 +356,7 @@ export class BrokerContent {
       open.set(run.topic.name, { ...run, records })
     }
     const warnings = await seed(this.#loader({ deferOpen }))
-    // The snapshot ends at the last stable offset, so it would lack the records after an open transaction.
+    // Their records are written again after the snapshot, which cannot contain an open transaction.
     for (const run of earlier) await this.#transactions().abort(run)
     for (const warning of warnings) running().services.logger.warn({ seed: true }, warning)
     const created = topics().filter((name) => !existing.has(name))

@@ -119,8 +119,8 @@ export function checkTopic(at: string, value: unknown, fields = TOPIC_FIELDS): v
   if (templateField && texts.rows === 'records') {
     throw invalidKey(`${at}.${templateField}`, 'applies only to events, not to records')
   }
-  if (texts.file !== undefined && (records ?? texts.keySchema) !== undefined) {
-    throw invalidKey(`${at}.file`, 'cannot be used with records or keySchema')
+  if (texts.file !== undefined && records !== undefined) {
+    throw invalidKey(`${at}.file`, 'cannot be used with records')
   }
   if (partitions !== undefined) requireInteger(`${at}.partitions`, partitions, 1)
   if (replicas !== undefined) requireInteger(`${at}.replicas`, replicas, 1)

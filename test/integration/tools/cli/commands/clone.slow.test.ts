@@ -500,8 +500,8 @@ t.test('a gap can exceed the offsets of a segment', async (t) => {
   await using source = await startBroker({ seed: { topics: { orders: { records: numbered(1) } } } })
   const snapshot = await source.snapshot()
   const offsets = [0, 3e9, 3e9 + 1]
-  const slices = offsets.map((baseOffset) =>
-    buildBatch({ baseOffset, timestamp: 1, records: [{ value: Buffer.from('x') }] }),
+  const slices = offsets.map((baseOffset, index) =>
+    buildBatch({ baseOffset, timestamp: index + 1, records: [{ value: Buffer.from('x') }] }),
   )
   const partitions = [{ partition: 0, logStartOffset: 0, endOffset: 3e9 + 2, slices }]
   await source.restore({ ...snapshot, topics: [{ ...snapshot.topics[0]!, partitions }] } as never)

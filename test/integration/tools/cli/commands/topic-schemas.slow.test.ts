@@ -331,3 +331,23 @@ t.test(
     )
   },
 )
+
+t.test("keySchema selects the subject for a file's keys, or none", async (t) => {
+  const table = file('o.csv', 'id\n1\n')
+  const subject = { versions: [{ schema: '"string"' }] }
+  const cases = [
+    [undefined, '00000000010231'],
+    ['other', '0000000002000231'],
+    [null, '31'],
+  ] as const
+  for (const [keySchema, hex] of cases) {
+    const schemas = {
+      'orders-key': subject,
+      other: { versions: [{ schema: '["string","null"]' }] },
+    }
+    const topics = { orders: { file: table, keyField: 'id', keySchema } }
+    await using broker = await startBroker({ seed: { schemas, topics } })
+    const [record] = await broker.topic('orders').records()
+    t.equal(record!.keyBytes!.toString('hex'), hex, `${keySchema}`)
+  }
+})

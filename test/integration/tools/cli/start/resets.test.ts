@@ -93,6 +93,15 @@ t.test('keep-topics keeps the topics of earlier runs, and a full reset deletes t
   assertMatch(t, await broker.group('billing').offsets(), [{ offset: 1 }])
 })
 
+t.test('a reset does not report the topics and groups of the seed as deleted', async (t) => {
+  const broker = await startAgain(t, STARTS.startBroker!)
+  t.strictSame(await Reflect.get(broker, 'content').reset(), {
+    topics: ['other'],
+    groups: [],
+    undo: 'kept',
+  })
+})
+
 t.test('an undo restores the data of earlier runs', async (t) => {
   const broker = await startAgain(t, STARTS.startBroker!)
   await broker.reset({ keepTopics: true })
