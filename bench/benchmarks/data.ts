@@ -9,9 +9,9 @@ import { createTopic, deleteTopic } from '../support/load/requests.js'
 import { firstPartitions, trackEndOffsets } from '../support/load/verify.js'
 import type { Figures } from '../support/report.js'
 import { outputOf, requireLines, run, time } from '../support/shell.js'
-import { CLONE_ROW, measureClone } from './data-clone.js'
-import { KCAT_READ_OPTIONS, KcatTasks } from './data-kcat.js'
-import { measureSchemaTasks, prepareSchemaTopics } from './data-schemas.js'
+import { CLONE_ROW, measureClone } from './data/clone.js'
+import { KCAT_READ_OPTIONS, KcatTasks } from './data/kcat.js'
+import { measureSchemaTasks, prepareSchemaTopics } from './data/schemas.js'
 
 const EVENTS = 1_000_000
 const TOPIC = 'events'

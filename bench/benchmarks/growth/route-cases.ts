@@ -1,3 +1,4 @@
+import type { ResetPlan } from '../../../src/tools/console/groups/reset.js'
 import type { SearchPage } from '../../../src/tools/console/search/search-step.js'
 import {
   ALL,
@@ -179,13 +180,20 @@ const consoleTopicCases = [
   page('POST /search/groups', CLUSTER, { body: (f) => PAGE_OF_RECORDS(f, { topic: 'events' }) }),
 ]
 
+async function resetGroup(post: Post, { send }: Fixture): Promise<void> {
+  const plan = await send('POST /console/api/groups/billing/plan', TO_EARLIEST)
+  const { topic, topicId, steps }: ResetPlan = JSON.parse(plan)
+  const confirmed = steps.map(({ partition, from, to }) => ({ partition, from, to }))
+  await post({ topic, topicId, steps: confirmed })
+}
+
 const consoleGroupCases = [
   page('GET /groups', CLUSTER, { query: 'all=true' }),
   page('GET /groups/{groupId}', CLUSTER),
   page('GET /groups/{groupId}/rebalances', METADATA, OF_LIVE),
   page('GET /groups/{groupId}/records', ONE_TOPIC, OF_WORKERS),
   page('POST /groups/{groupId}/plan', ONE_TOPIC, { body: TO_EARLIEST }),
-  page('POST /groups/{groupId}/reset', ONE_TOPIC, { ...CHANGES, body: TO_EARLIEST }),
+  page('POST /groups/{groupId}/reset', ONE_TOPIC, { ...CHANGES, run: resetGroup }),
   page('GET /group-starts', CLUSTER, LIVE),
   page('GET /transactions', GROUPS),
 ]
