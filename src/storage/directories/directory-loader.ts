@@ -81,7 +81,11 @@ export async function loadDirectory(
   // Otherwise the next startup would apply the stale offsets to records written from now on.
   const all = [recoveryPoints, logStarts, highWatermarks, cleanedOffsets]
   const isStale = all.some((offsets) => isAhead(offsets, endOffsets))
-  if (isStale || directory.checkpoints.listsRemovedLogs) await directory.checkpoints.write()
+  // Without an entry, the next startup could not detect the deletion of a log that was copied here.
+  const hasUnlistedLog = [...endOffsets.keys()].some((key) => !highWatermarks.has(key))
+  if (isStale || hasUnlistedLog || directory.checkpoints.listsRemovedLogs) {
+    await directory.checkpoints.write()
+  }
   if (done === 0) return
   logger.info(
     { directory: path, logs: done, hadCleanShutdown, tookMs: nowMs() - startedMs },

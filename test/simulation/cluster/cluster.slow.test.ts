@@ -151,3 +151,7 @@ t.test(
     for (const seed of [5079131, 5079143]) await t.resolves(simulateCluster(seed))
   },
 )
+
+t.test('a copied log that is deleted soon after the start does not lead', (t) =>
+  t.resolves(simulateCluster(3_061_095)),
+)

@@ -128,6 +128,19 @@ t.test('only a log that the broker has not removed itself counts as deleted', as
   t.strictSame([...restarted.takeInventory().deleted.keys()], ['orders-0'])
 })
 
+t.test(
+  'the deletion of a copied log is detected before the first periodic checkpoint',
+  async (t) => {
+    const { options, disk, manager, log } = await open()
+    await append(log, batchOf(['a']))
+    await manager.close()
+    disk.remove('/data/replication-offset-checkpoint')
+    const restarted = await startManager(options)
+    disk.remove(PATH)
+    t.strictSame([...restarted.takeInventory().deleted.keys()], ['orders-0'])
+  },
+)
+
 t.test('the warning about a stray log gives its reason, size and remedies', async (t) => {
   const { options, manager, log } = await open()
   const batch = batchOf(['a'])
