@@ -214,7 +214,9 @@ for (const [name, each] of result) {
     if (!end.startsWith('fails')) t.strictSame([...new Set(offsets)], ['0'], 'exactly once')
     else if (api in PRODUCER) {
       const isDone = api === 'EndTxn' && name.endsWith('after')
-      const count = await broker.topic(user.name).count()
+      // A producer that fails early does not create its topic.
+      const exists = broker.topics().includes(user.name)
+      const count = exists ? await broker.topic(user.name).count() : 0
       if (isDone) await broker.waitForMessages(user.name, 1)
       // The held request is applied late, unless the client has disconnected.
       else if (api === 'EndTxn' && name.endsWith('a while')) {
