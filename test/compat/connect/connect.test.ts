@@ -87,7 +87,7 @@ t.test('an exactly-once source writes each line once although its worker is kill
     'the connector to be created',
     TIMEOUT_MS,
   )
-  await until(() => broker.topic(TOPIC).count(), 'the first lines', TIMEOUT_MS)
+  await broker.waitForMessages(TOPIC, 1, { timeoutMs: TIMEOUT_MS })
 
   await stopWatching()
 
