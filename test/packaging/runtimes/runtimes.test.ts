@@ -236,7 +236,7 @@ const OPTIONAL = [
   /src\/tools\/(cli|labs|playground)\//,
   /src\/tools\/explore\/(?!trial\/join\.ts)/,
   /src\/tools\/console\/(?!load-console)/,
-  /src\/tools\/protocol-reference\//,
+  /src\/tools\/protocol-reference\/(?!error-remedies)/,
   /src\/tools\/embedded\/control\/control-handler/,
   /src\/tools\/schema-registry\/(avro\/|protobuf\/|http\/|json\/index|registry\.ts)/,
   /src\/security\/(tls|authority)\//,
