@@ -14,7 +14,7 @@ import { testcontainers } from './testcontainers.js'
 const BUILDING_MS = 600_000
 /** Testcontainers for Node accepts only version numbers as tags. */
 const IMAGE = 'samsa-test:8.0.0'
-const BASE = 'node:24-slim'
+const BASE = 'node:26-slim'
 const OWN_BYTES_MAX = 60_000_000
 /** The exit code after SIGTERM. */
 const SIGTERM_EXIT_CODE = '143'
