@@ -5,9 +5,9 @@
   <artifactId>spring-embedded-kafka</artifactId>
   <version>1</version>
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <spring-boot.version>4.0.3</spring-boot.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
     <spring-boot.starter>spring-boot-starter-kafka</spring-boot.starter>
   </properties>
   <profiles>
@@ -63,12 +63,12 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.1</version>
+        <version>3.16.0</version>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.4</version>
+        <version>3.7.0</version>
         <configuration>
           <systemPropertyVariables>
             <samsa.embedded.profile>fast</samsa.embedded.profile>
