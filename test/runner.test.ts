@@ -142,7 +142,7 @@ t.test('a file belongs to the part with the longest path and its speed', async (
   const partOf = (path: string) => ownerOf(`build/test/${path}.test.js`).name
   t.equal(partOf('integration/tools/new'), 'integration')
   t.equal(partOf('integration/tools/new.slow'), 'slow-integration')
-  t.equal(partOf('unit/env/new'), 'unit', 'not node-26, which only repeats files')
+  t.equal(partOf('unit/env/new'), 'unit', 'not node-20, which only repeats files')
   t.equal(partOf('integration/tools/labs/labs.slow'), 'labs-whole')
   t.equal(partOf('e2e/cli/new'), 'command')
   t.equal(partOf('e2e/cli/completion'), 'shells')

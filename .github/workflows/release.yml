@@ -23,11 +23,11 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
+          node-version: 26
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
       - run: npm ci
       - run: npm run release -- ${TAG:+--tag "$TAG"} npm executable python java spring maven-zip go playground
         env:
@@ -62,7 +62,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
+          node-version: 26
       - uses: actions/download-artifact@v7
         with:
           name: files
@@ -84,7 +84,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
+          node-version: 26
       - run: npm ci
       - run: npm run release -- image --image "samsa:$ARCHITECTURE"
       - run: node scripts/release/smoke.mjs image "samsa:$ARCHITECTURE"
@@ -110,7 +110,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
+          node-version: 26
       - uses: actions/download-artifact@v7
         with:
           name: files

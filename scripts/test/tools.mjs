@@ -15,7 +15,7 @@ const kafkaPythonHome =
 const protocHome = process.env.SAMSA_TEST_PROTOC_VENV ?? join(cache, 'samsa-test-protoc')
 const connectHome = process.env.SAMSA_TEST_CONNECT ?? join(cache, 'kafka-connect-4.3.1')
 const kafkaSuiteHome = process.env.SAMSA_TEST_KAFKA_SUITE ?? join(cache, 'samsa-test-kafka-suite')
-const avroHome = process.env.SAMSA_TEST_AVRO ?? join(cache, 'apache-avro-1.12.1')
+const avroHome = process.env.SAMSA_TEST_AVRO ?? join(cache, 'apache-avro-1.12.2')
 const containersHome = process.env.SAMSA_TEST_CONTAINERS ?? join(cache, 'samsa-containers')
 const wineHome = process.env.SAMSA_TEST_WINE ?? join(cache, 'samsa-test-wine')
 const platformatic = 'test/compat/platformatic'
@@ -274,17 +274,13 @@ const tools = {
       `${sudo}apt-get install -qy qemu-user libc6-arm64-cross libstdc++6-arm64-cross`,
     ],
   },
-  'node 22': {
-    present: () => succeeds('npx --offline -y -p node@22 node --version'),
-    install: ['npx -y -p node@22 node --version'],
+  'node 20': {
+    present: () => succeeds('npx --offline -y -p node@20 node --version'),
+    install: ['npx -y -p node@20 node --version'],
   },
   'node 24': {
     present: () => succeeds('npx --offline -y -p node@24 node --version'),
     install: ['npx -y -p node@24 node --version'],
-  },
-  'node 26': {
-    present: () => succeeds('npx --offline -y -p node@26 node --version'),
-    install: ['npx -y -p node@26 node --version'],
   },
   containers: {
     present: () => existsSync(join(containersHome, 'done')) || succeeds('docker info'),

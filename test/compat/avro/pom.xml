@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>samsa.test</groupId>
   <artifactId>avro</artifactId>
-  <version>1.12.1</version>
+  <version>1.12.2</version>
   <dependencies>
     <dependency>
       <groupId>org.apache.avro</groupId>

@@ -7,7 +7,7 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-kafka</artifactId>
-      <version>4.0.3</version>
+      <version>4.2.1</version>
     </dependency>
   </dependencies>
 </project>

@@ -1,4 +1,4 @@
-// A consumer that runs until it is ended: node consumer.mjs BOOTSTRAP TOPIC GROUP (Node 22). It begins at
+// A consumer that runs until it is ended: node consumer.mjs BOOTSTRAP TOPIC GROUP. It begins at
 // the end of the topic and prints the value of each message on a line.
 import { Consumer, stringDeserializers } from '@platformatic/kafka'
 

@@ -3,9 +3,7 @@ import { bootstrapFor } from '../../support/bootstrap.js'
 import { unique } from '../../support/clients/kafkajs.js'
 import { run } from '../../support/run.js'
 
-// The client needs a newer Node than the broker, and packages of its own: it runs as a process.
-const findNode = ['-y', '--prefer-offline', '-p', 'node@22', 'sh', '-c', 'command -v node']
-const node22 = (await run('npx', findNode)).stdout.trim()
+// The client has packages of its own, so it runs as a process.
 const scenarios = 'test/compat/platformatic/scenarios.mjs'
 
 const DELIBERATE_PROBLEMS = [
@@ -19,7 +17,7 @@ const bootstrap = await bootstrapFor(t, {}, DELIBERATE_PROBLEMS)
 /** Runs a scenario in a client process and returns its JSON result. */
 async function runScenario(scenario: string): Promise<unknown> {
   const args = [scenarios, bootstrap, scenario, unique('topic')]
-  const { code, stdout, stderr } = await run(node22, args)
+  const { code, stdout, stderr } = await run(process.execPath, args)
   if (code !== 0) throw new Error(`${scenario} exited with ${code}: ${stderr}${stdout}`)
   return JSON.parse(stdout)
 }

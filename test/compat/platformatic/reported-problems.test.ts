@@ -3,11 +3,7 @@ import { once } from 'node:events'
 import { Kafka } from 'kafkajs'
 import t from 'tap'
 import { startBroker } from '../../../src/index.js'
-import { run } from '../../support/run.js'
 import { until } from '../../support/until.js'
-
-const findNode = ['-y', '--prefer-offline', '-p', 'node@22', 'sh', '-c', 'command -v node']
-const node22 = (await run('npx', findNode)).stdout.trim()
 
 t.test(
   'the first message is not lost, and a reset hides the messages of earlier tests',
@@ -22,7 +18,7 @@ t.test(
     // This client caches topic ids forever, so each reset needs a new consumer.
     for (const round of ['first', 'second']) {
       const args = [broker.bootstrapServers, 'orders', 'billing']
-      const consumer = spawn(node22, ['test/compat/platformatic/consumer.mjs', ...args])
+      const consumer = spawn(process.execPath, ['test/compat/platformatic/consumer.mjs', ...args])
       const [lines, errors]: [string[], string[]] = [[], []]
       consumer.stdout.on('data', (text) => lines.push(...String(text).trim().split('\n')))
       consumer.stderr.on('data', (text) => errors.push(String(text)))

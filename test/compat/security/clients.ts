@@ -53,11 +53,10 @@ export async function buildClients(t: Teardown): Promise<Record<string, Client>>
   const options = { cwd: 'test/compat/go', timeoutMs: BUILD_TIMEOUT_MS }
   const built = await run('go', ['build', '-o', go, '.'], options)
   if (built.code !== 0) throw new Error(`go build: ${built.stderr}`)
-  const node22 = ['-y', '--prefer-offline', '-p', 'node@22', 'node']
   const { command, args } = javaCommand(directory, `${sources}/Logins.java`, [])
   return {
     kafkajs: program(process.execPath, [`${sources}/kafkajs.mjs`]),
-    '@platformatic/kafka': program('npx', [...node22, `${sources}/platformatic.mjs`]),
+    '@platformatic/kafka': program(process.execPath, [`${sources}/platformatic.mjs`]),
     // Each client occupies a libuv thread.
     'confluent-kafka (Node)': program(process.execPath, [`${sources}/confluent_node.mjs`], {
       env: { UV_THREADPOOL_SIZE: '64' },

@@ -40,7 +40,7 @@ const PROGRAMS: Readonly<Record<string, Program>> = {
   },
   node: {
     install: (folder) => installPackages(folder),
-    command: ['npx', '-y', '-p', 'node@24', 'node', 'start.js'],
+    command: [process.execPath, 'start.js'],
     kinds: ['zookeeper', 'kraft'],
   },
   python: {

@@ -1,8 +1,7 @@
 // Runs the examples of the last release with the current package and kits. Only their dependency on samsa and their reporter change.
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { join } from 'node:path'
 import t, { type Test } from 'tap'
-import { run } from '../../support/run.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { commandEnvironment, reportIn, surefireReports, tryExample } from '../examples/example.js'
 import { installPackages, mustRun, packedTarball, runWithoutTap } from '../examples/package.js'
@@ -24,8 +23,8 @@ function replaceInFile(path: string, pattern: RegExp, replacement: string): void
 async function testNode(t: Test, cwd: string): Promise<void> {
   replaceInFile(join(cwd, 'package.json'), /(?<="samsa": ")[^"]+/, `file:${await packedTarball()}`)
   await installPackages(cwd)
-  const npmTest = (flags: string[], report = xmlReport, env = {}) =>
-    tryExample(t, cwd, { command: 'npm', args: ['test', '--', ...flags], env, report, testsMin })
+  const npmTest = (flags: string[], report = xmlReport) =>
+    tryExample(t, cwd, { command: 'npm', args: ['test', '--', ...flags], report, testsMin })
   if (cwd.endsWith('explore-kafkajs')) return testExplore(t, cwd)
   if (cwd.endsWith('jest')) {
     return npmTest(['--json', '--outputFile=report.json'], reportIn('report.json', jestTests))
@@ -37,10 +36,8 @@ async function testNode(t: Test, cwd: string): Promise<void> {
     return npmTest([])
   }
   if (!cwd.endsWith('vitest')) return npmTest(reporter)
-  const node22 = await run('npx', ['-y', '-p', 'node@22', 'node', '-p', 'process.execPath'])
-  const env = { PATH: `${dirname(node22.stdout.trim())}:${process.env.PATH}` }
-  await mustRun('npm', ['run', 'typecheck'], { cwd, env, timeoutMs })
-  return npmTest(['--reporter=junit', '--outputFile=report.xml'], xmlReport, env)
+  await mustRun('npm', ['run', 'typecheck'], { cwd, timeoutMs })
+  return npmTest(['--reporter=junit', '--outputFile=report.xml'])
 }
 
 async function testExplore(t: Test, cwd: string): Promise<void> {
