@@ -13,6 +13,7 @@ import select
 import signal
 import sys
 import termios
+import threading
 
 has_terminal = sys.argv[1] == "terminal"
 reader, writer = os.openpty() if has_terminal else os.pipe()
@@ -42,9 +43,20 @@ def hang_up(*_):
     os.killpg(pid, signal.SIGHUP)
 
 
+def wait_for_job():
+    # The zombie keeps the group's id in use.
+    return os.waitid(os.P_PID, pid, os.WEXITED | os.WNOWAIT)
+
+
+def close_after_job(descriptor):
+    wait_for_job()
+    os.close(descriptor)
+
+
 signal.signal(signal.SIGHUP, hang_up)
 report(pid=pid)
-exited = os.pidfd_open(pid)
+exited, running = os.pipe()
+threading.Thread(target=close_after_job, args=[running], daemon=True).start()
 sources = [0, reader, exited]
 while True:
     # The output comes first, so that it is complete when a command is acknowledged.
@@ -53,8 +65,7 @@ while True:
         os.write(1, os.read(reader, 65536))
     elif exited in ready:
         sources.remove(exited)
-        # The zombie keeps the group's id in use.
-        end = os.waitid(os.P_PID, pid, os.WEXITED | os.WNOWAIT)
+        end = wait_for_job()
         is_exit = end.si_code == os.CLD_EXITED
         report(end=end.si_status if is_exit else signal.Signals(end.si_status).name)
     else:
