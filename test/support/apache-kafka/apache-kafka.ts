@@ -110,6 +110,8 @@ const archiveWritingFlags = (file: string): string[] => [
 export function java(mainClass: string, logLevel: string, heap: string): string[] {
   return [
     `-Xmx${heap}`,
+    // Without it, Java prints a warning when a codec loads its library.
+    '--enable-native-access=ALL-UNNAMED',
     '-cp',
     join(apacheKafkaHome(), '*'),
     `-Dorg.slf4j.simpleLogger.defaultLogLevel=${logLevel}`,
