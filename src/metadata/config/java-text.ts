@@ -11,6 +11,15 @@ export function javaDouble(value: number): string {
   return `${digits}E${Number(exponent)}`
 }
 
+/** Formats like Java's `Float.toString`: the shortest decimal that identifies a 32-bit float. */
+export function javaFloat(value: number): string {
+  for (let digits = 2; value !== 0 && digits <= 9; digits++) {
+    const rounded = Number(value.toPrecision(digits))
+    if (Math.fround(rounded) === value) return javaDouble(rounded)
+  }
+  return javaDouble(value)
+}
+
 const BLANK = 0x20
 
 /** Trims like Java's `String.trim`, which removes only characters up to U+0020. */

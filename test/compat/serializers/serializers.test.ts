@@ -77,10 +77,6 @@ async function showAndImport(each: Case): Promise<object[]> {
   return (await newest(each)).map((ours, i) => ({ theirs: each.records[i], shown: lines[i], ours }))
 }
 
-/** Before release 19, Java prints some numbers with more digits than they need. */
-const shortest = (json: string): string =>
-  json.replace(/\d\.\d+E-?\d+/g, (number) => Number(number).toExponential().toUpperCase())
-
 async function compareAvroJson(t: Test, cases: readonly Case[]): Promise<void> {
   const lines = cases.flatMap(({ schema, records }) =>
     records.map((hex) => `${schema}\t${hex.slice(10)}\n`),
@@ -101,7 +97,7 @@ async function compareAvroJson(t: Test, cases: readonly Case[]): Promise<void> {
     ]
     const range = ['--partition', '0', '--offset', '0', '--max-messages', `${records.length}`]
     const { stdout } = await runOwnTool('avro-console-consumer', [...common, ...range])
-    t.equal(shortest(stdout), shortest(stdin), `${topic}: the consumer prints Avro's JSON`)
+    t.equal(stdout, stdin, `${topic}: the consumer prints Avro's JSON`)
     const { code, stderr } = await runOwnTool(
       'avro-console-producer',
       [...common, '--property', `value.schema=${schema}`],

@@ -1,4 +1,4 @@
-import { doubleText } from '../../../metadata/config/java-text.js'
+import { doubleText, javaFloat } from '../../../metadata/config/java-text.js'
 import { isObject, type Json, JsonNumber } from '../../../util/json.js'
 import { SizeLimitError } from '../../../util/text.js'
 import {
@@ -274,8 +274,7 @@ class Decoder {
   #float(type: 'float' | 'double'): Json {
     const value = this.input.float(type)
     if (!this.isAvroJson || !Number.isFinite(value)) return floatJson(value, type)
-    // Avro prints a float as the double with the same value.
-    return new JsonNumber(doubleText(value))
+    return new JsonNumber(type === 'float' ? javaFloat(value) : doubleText(value))
   }
 
   #binary(schema: Schema, length: number): Json {

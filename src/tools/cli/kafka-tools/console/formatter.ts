@@ -1,4 +1,4 @@
-import { doubleText, javaDouble } from '../../../../metadata/config/java-text.js'
+import { doubleText, javaFloat } from '../../../../metadata/config/java-text.js'
 import type { LogRecord } from '../../../../protocol/records/index.js'
 import { propertiesFile, warnUnknown } from '../client-properties.js'
 import { ToolError } from '../options.js'
@@ -147,15 +147,6 @@ function deserializerOf(properties: ReadonlyMap<string, string>, name: string): 
   const deserializer = DESERIALIZERS.get(DESERIALIZER.exec(className)?.[1] ?? '')
   if (deserializer !== undefined) return deserializer
   throw new ToolError(`${name} ${className} is not supported by samsa`)
-}
-
-/** Formats the shortest decimal that identifies a 32-bit float. */
-function javaFloat(value: number): string {
-  for (let digits = 2; value !== 0 && digits <= 9; digits++) {
-    const rounded = Number(value.toPrecision(digits))
-    if (Math.fround(rounded) === value) return javaDouble(rounded)
-  }
-  return javaDouble(value)
 }
 
 function booleanText([byte]: Buffer): boolean {
