@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
@@ -42,6 +43,8 @@ class PaymentServiceTest {
   private static final Order ORDER = new Order("o-1", 42);
   private static final List<Payment> PAID = List.of(new Payment("o-1", 42, "receipt-o-1"));
   private static final long EXIT_TIMEOUT_SECONDS = 30;
+  // On two cores, the default pool has one thread, which the service would occupy.
+  private static final Executor NEW_THREAD = Thread.ofPlatform()::start;
 
   private final ObjectMapper json = new ObjectMapper();
   private final FakeGateway gateway = new FakeGateway();
@@ -59,7 +62,7 @@ class PaymentServiceTest {
 
   private void startService() {
     service = new PaymentService(samsa.clientConfig(), gateway, "payment-0");
-    serviceEnds = CompletableFuture.runAsync(service);
+    serviceEnds = CompletableFuture.runAsync(service, NEW_THREAD);
     samsa.waitForAssignment(PaymentService.GROUP_ID);
   }
 
@@ -168,7 +171,7 @@ class PaymentServiceTest {
   @Test
   void theBrokerGoesDownAndComesBack() throws Exception {
     Fault down = samsa.fault("down");
-    var placed = CompletableFuture.runAsync(() -> assertDoesNotThrow(() -> desk.place(ORDER)));
+    var placed = CompletableFuture.runAsync(() -> assertDoesNotThrow(() -> desk.place(ORDER)), NEW_THREAD);
     down.stop();
     placed.join();
     waitUntilProcessed();

@@ -117,7 +117,13 @@ final class BrokerProcess {
   private SamsaException explainExit(String executable) throws IOException {
     String version = VersionCheck.query(executable);
     VersionCheck.require(executable, version);
-    int code = process.onExit().join().exitValue();
+    int code;
+    try {
+      code = process.waitFor();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return new SamsaException("Interrupted while waiting for " + executable + " to exit");
+    }
     return new SamsaException(
         executable + " exited with code " + code + " during startup. With --version, it prints: " + version);
   }

@@ -4,13 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
@@ -136,10 +140,17 @@ class StartTest {
     Path script = Files.writeString(folder.resolve("samsa"), "#!/bin/sh\necho missing library >&2\nexit 127\n");
     assertTrue(script.toFile().setExecutable(true));
     System.setProperty("samsa.executable", script.toString());
+    // The services under test may occupy every thread of the common pool.
+    var release = new Semaphore(0);
+    int threads = ForkJoinPool.getCommonPoolParallelism();
+    for (int i = 0; i < threads; i++) ForkJoinPool.commonPool().execute(release::acquireUninterruptibly);
     try {
-      String message = assertThrows(SamsaException.class, new Samsa()::start).getMessage();
-      assertTrue(message.matches(".*code 127.*missing library"), message);
+      var failure =
+          assertTimeoutPreemptively(
+              Duration.ofSeconds(30), () -> assertThrows(SamsaException.class, new Samsa()::start));
+      assertTrue(failure.getMessage().matches(".*code 127.*missing library"), failure.getMessage());
     } finally {
+      release.release(threads);
       System.clearProperty("samsa.executable");
     }
   }
