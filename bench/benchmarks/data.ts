@@ -158,7 +158,7 @@ async function measurePeers(setup: Setup): Promise<Figures> {
 async function searchInConsole(port: number): Promise<string> {
   const conditions = [{ place: 'json', name: 'id', operator: 'is', text: String(WANTED_ID) }]
   let lines = ''
-  for (let at: object = { edge: 'newest' }; ; ) {
+  for (let at: object = { edge: 'newest' }; ;) {
     const response = await fetch(`http://127.0.0.1:${port}/console/api/topics/${TOPIC}/messages`, {
       method: 'POST',
       headers: { 'content-type': 'application/json' },

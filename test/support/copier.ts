@@ -122,7 +122,7 @@ export async function copySteps(
   const copier = new Copier(kafka)
   t.teardown(() => copier.close())
   let failures = 0
-  for (let step = await copier.start(); step < steps; ) {
+  for (let step = await copier.start(); step < steps;) {
     while (events[0] !== undefined && step >= events[0].step) await events.shift()!.action()
     try {
       await copier.copy(step)

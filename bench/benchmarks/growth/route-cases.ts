@@ -116,7 +116,7 @@ type Post = (body: object) => Promise<string>
 
 /** Requests pages up to the end of the topic. */
 async function readPages(post: Post, body: object): Promise<void> {
-  for (let at: object = { edge: 'oldest' }; ; ) {
+  for (let at: object = { edge: 'oldest' }; ;) {
     const { after, ends } = JSON.parse(await post({ ...body, at }))
     if (Object.keys(ends).every((partition) => after[partition] >= ends[partition])) return
     at = { offsets: after }

@@ -72,7 +72,7 @@ export async function shareLoad(port: number, topic: string, records: number): P
 
 async function join(connection: Connection, topic: string, memberId: string): Promise<void> {
   const member = { groupId: topic, memberId, rackId: null, subscribedTopicNames: [topic] }
-  for (let memberEpoch = 0; ; ) {
+  for (let memberEpoch = 0; ;) {
     const response = await connection.call(ShareGroupHeartbeatRequest, 1, {
       ...member,
       memberEpoch,

@@ -136,7 +136,7 @@ export class DynamicBrokerConfig {
     const rejected = new Map<StoredEntry, string>()
     this.#tryApply(applied)
     // An entry can depend on a later one, such as a connection limit of 0 on its overrides.
-    for (let isGrowing = true; isGrowing; ) {
+    for (let isGrowing = true; isGrowing;) {
       const pending = entries.filter((entry) => !applied.includes(entry))
       rejected.clear()
       for (const entry of pending) {

@@ -25,7 +25,7 @@ export interface AbortedTransaction {
 /** Returns the complete batches in `records`, ignoring a partial one at the end. */
 export function batchesIn(records: Buffer): FetchedBatch[] {
   const batches: FetchedBatch[] = []
-  for (let position = 0; position + HEADER_SIZE <= records.length; ) {
+  for (let position = 0; position + HEADER_SIZE <= records.length;) {
     const end = position + batchSize(records, position)
     if (end > records.length) break
     const firstOffset = baseOffset(records, position)

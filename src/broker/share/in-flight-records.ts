@@ -303,7 +303,7 @@ function* rangesByType(
     yield { type: types[0]!, firstOffset, lastOffset }
     return
   }
-  for (let index = 0; index < types.length; ) {
+  for (let index = 0; index < types.length;) {
     const type = types[index]!
     let end = index + 1
     while (end < types.length && types[end] === type) end++

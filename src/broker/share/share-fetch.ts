@@ -77,7 +77,7 @@ export class ShareFetch implements DelayedOperation<Partition> {
     for (const id of partitions) this.#open(id)
     const { clock } = this.services
     const dueMs = clock.monotonicMs() + maxWaitMs
-    for (let reads = 0; ; ) {
+    for (let reads = 0; ;) {
       await this.#wait(dueMs - clock.monotonicMs())
       // Acquire nothing for a disconnected client: the records would stay locked.
       if (this.context.peer.hasEnded) return { partitions: [], release: () => {} }

@@ -98,7 +98,7 @@ export class FileReplacement implements FileWriter {
     const output = fs.openSync(this.target, 'w')
     try {
       const buffer = Buffer.allocUnsafe(COPY_BYTES)
-      for (let position = 0; ; ) {
+      for (let position = 0; ;) {
         const length = fs.readSync(this.descriptor, buffer, 0, buffer.length, position)
         if (length === 0) break
         fs.writeFileSync(output, buffer.subarray(0, length))

@@ -155,7 +155,7 @@ export class OpenFiles {
    * file or socket to close.
    */
   async attemptAsync<T>(operation: () => Promise<T>): Promise<T> {
-    for (let retries = 0; ; ) {
+    for (let retries = 0; ;) {
       try {
         return await retryWhileInUseAsync(operation)
       } catch (error) {

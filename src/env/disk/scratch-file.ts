@@ -21,7 +21,7 @@ export class ScratchFile {
   /** Returns the position of the data. Calls must not overlap. @throws NodeJS.ErrnoException */
   async append(data: Uint8Array): Promise<number> {
     // appendFile would return to the event loop after every 512 KB.
-    for (let at = 0; at < data.length; ) at += (await this.file.write(data, at)).bytesWritten
+    for (let at = 0; at < data.length;) at += (await this.file.write(data, at)).bytesWritten
     this.#size += data.length
     return this.#size - data.length
   }

@@ -39,7 +39,7 @@ export const systemRetryHost: RetryHost = {
 
 /** Runs an operation, and retries it after sharing violations for up to {@link BLOCKING_TIMEOUT_MS}. */
 export function retryWhileInUse<T>(operation: () => T, host: RetryHost = systemRetryHost): T {
-  for (let startMs: number | undefined; ; ) {
+  for (let startMs: number | undefined; ;) {
     try {
       return operation()
     } catch (error) {
@@ -54,7 +54,7 @@ export function retryWhileInUse<T>(operation: () => T, host: RetryHost = systemR
 
 /** Like {@link retryWhileInUse}, without blocking and for up to {@link SHARING_TIMEOUT_MS}. */
 export async function retryWhileInUseAsync<T>(operation: () => Promise<T>): Promise<T> {
-  for (let startMs: number | undefined; ; ) {
+  for (let startMs: number | undefined; ;) {
     try {
       return await operation()
     } catch (error) {

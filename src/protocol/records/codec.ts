@@ -35,7 +35,7 @@ export async function* rechunk(chunks: Chunks, size: number): AsyncGenerator<Buf
   let block = Buffer.allocUnsafe(size)
   let length = 0
   for await (const chunk of chunks) {
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       const copied = chunk.copy(block, length, at)
       at += copied
       length += copied

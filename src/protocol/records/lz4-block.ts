@@ -99,7 +99,7 @@ function compress(bytes: Buffer): Buffer {
     for (let at = start; at < end; at++) output[to++] = bytes[at]!
   }
   let anchor = 0
-  for (let at = 1; at + MATCH_START_MARGIN <= bytes.length; ) {
+  for (let at = 1; at + MATCH_START_MARGIN <= bytes.length;) {
     const word = bytes.readInt32LE(at)
     const slot = Math.imul(word, 0x9e3779b1) >>> (32 - HASH_BITS)
     const offset = at - positions[slot]!

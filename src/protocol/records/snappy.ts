@@ -98,7 +98,7 @@ function* readBlocks(bytes: Buffer, maxBytes: number, codec: SnappyBlockCodec): 
 
 function* xerialBlocks(bytes: Buffer): Generator<Buffer> {
   // Like snappy-java, ignore trailing bytes that are too few for a length prefix.
-  for (let at = 0; bytes.length - at >= 4; ) {
+  for (let at = 0; bytes.length - at >= 4;) {
     const size = bytes.readInt32BE(at)
     // Streams may be concatenated. The magic reads as a negative length.
     if (size < 0 && isXerialHeader(bytes, at)) {

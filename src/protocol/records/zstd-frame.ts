@@ -67,7 +67,7 @@ function readFrame(bytes: Buffer, start: number): ZstdFrame {
   }
   const blockSize = Math.min(MAX_BLOCK_SIZE, windowSize)
   let maxSize = 0
-  for (let last = false; !last; ) {
+  for (let last = false; !last;) {
     const header = uint(bytes, at, 3)
     const type = (header >>> 1) & 3
     const size = header >>> 3

@@ -255,7 +255,7 @@ export const wasmZstd: ZstdBackend = {
       const [source, target] = [write(bytes), allocate(OUTPUT_CHUNK_BYTES)]
       struct(input).set([source, bytes.length, 0])
       // The result is 0 at the end of the frame. libzstd fails if repeated calls make no progress.
-      for (let result = 1; result !== 0; ) {
+      for (let result = 1; result !== 0;) {
         struct(output).set([target, OUTPUT_CHUNK_BYTES, 0])
         result = instance.ZSTD_decompressStream(context, output, input)
         if (result < 0) throw malformed(result)

@@ -87,7 +87,7 @@ async function findFrom(
   timestamp: number,
   fromOffset: number,
 ): Promise<TimestampAndOffset | undefined> {
-  for (let position = from; ; ) {
+  for (let position = from; ;) {
     let batch: Buffer | undefined
     const scan = scanBatches(segment.file, position, segment.visibleSize, (bytes, at) => {
       if (maxTimestamp(bytes, at) < timestamp || lastOffset(bytes, at) < fromOffset) return true

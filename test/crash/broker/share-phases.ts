@@ -212,7 +212,7 @@ async function drainAndCheck(
 ): Promise<void> {
   const connection = new RetryingClient(port)
   await member.join(connection)
-  for (let quiet = 0; quiet < QUIET_FETCHES; ) {
+  for (let quiet = 0; quiet < QUIET_FETCHES;) {
     const deliveries = await (member.ledger.expectsDeliveries
       ? member.fetchNonEmpty(connection)
       : member.fetch(connection))

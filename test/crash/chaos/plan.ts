@@ -31,7 +31,7 @@ export function planFaults(
 ): Fault[] {
   const pick = <T>(from: readonly T[]): T => from[random.int(from.length)]!
   const faults: Fault[] = []
-  for (let atMs = 0; ; ) {
+  for (let atMs = 0; ;) {
     atMs += Math.round(-Math.log(1 - random.fraction()) * MEAN_INTERVAL_MS)
     if (atMs >= durationMs) return faults
     const kind = pick(KINDS)

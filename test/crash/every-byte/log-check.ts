@@ -33,7 +33,7 @@ export interface DecodedBatch {
 
 export async function batchesIn(log: Log): Promise<DecodedBatch[]> {
   const seen: DecodedBatch[] = []
-  for (let offset = log.logStartOffset; offset < log.logEndOffset; ) {
+  for (let offset = log.logStartOffset; offset < log.logEndOffset;) {
     const slice = await log.read(offset, MEGABYTE, log.logEndOffset, true)
     const { records } = slice
     if (records.length === 0) break

@@ -127,7 +127,7 @@ export async function readCommitted(
   const earliest = offsets?.topics[0].partitions[0]
   if (earliest?.errorCode !== ErrorCode.NONE) return undefined
   const records: LogRecord[] = []
-  for (let fetchOffset: number = earliest.offset; ; ) {
+  for (let fetchOffset: number = earliest.offset; ;) {
     const response = await tryRequest(port, ApiKey.Fetch, 12, {
       maxWaitMs: 0,
       minBytes: 0,

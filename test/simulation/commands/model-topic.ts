@@ -197,7 +197,7 @@ export class ModelTopic {
     const start = await this.#offset(partition, EARLIEST)
     const end = await this.endOffset(partition)
     const found: LoggedRecord[] = []
-    for (let fetchOffset = start; fetchOffset < end; ) {
+    for (let fetchOffset = start; fetchOffset < end;) {
       const partitions = [{ partition, fetchOffset, partitionMaxBytes: 2 ** 24 }]
       const topics = [{ topic: this.name, partitions }]
       const request = { maxWaitMs: 100, minBytes: 1, topics, forgottenTopicsData: [] }

@@ -156,7 +156,7 @@ export function verify(log: Log, batch: Buffer): VerificationGuard | undefined {
 /** The values of all records from `from` on. */
 export async function valuesOf(log: Log, from = log.logStartOffset): Promise<string[]> {
   const values: string[] = []
-  for (let offset = from; offset < log.logEndOffset; ) {
+  for (let offset = from; offset < log.logEndOffset;) {
     const slice = await log.read(offset, MEGABYTE, log.logEndOffset, true)
     for (let at = 0; at + 12 <= slice.records.length; at += batchSize(slice.records, at)) {
       if (at + batchSize(slice.records, at) > slice.records.length) break

@@ -249,7 +249,7 @@ export async function readFrom(
   const isolationLevel = isolation === 'read_committed' ? 1 : 0
   const batches: Buffer[] = []
   const aborted = new Map<string, AbortedTransaction>()
-  for (let fetchOffset = from; ; ) {
+  for (let fetchOffset = from; ;) {
     const { responses } = await connection.request(
       ApiKey.Fetch,
       12,

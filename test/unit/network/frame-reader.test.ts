@@ -107,7 +107,7 @@ t.test('the frames of a pooled reader outlive their chunks', async (t) => {
 /** Pushes `bytes` in chunks through the reused buffer `shared`, and returns the frames without copying them. */
 function readAsSocket(reader: FrameReader, bytes: Buffer, shared: Buffer): Buffer[] {
   const frames: Buffer[] = []
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const length = bytes.copy(shared, 0, at)
     reader.push(shared.subarray(0, length), (frame) => frames.push(frame))
     reader.reserve()

@@ -209,7 +209,7 @@ class PartitionDistributor {
     let next = 0
     let hasAssigned = false
     for (const { partition, members } of this.#inOrder()) {
-      for (let missing = this.#sharing - members.length; missing > 0; ) {
+      for (let missing = this.#sharing - members.length; missing > 0;) {
         if (unfilled.length === 0) return
         if (next >= unfilled.length) {
           // No remaining member can take this partition.

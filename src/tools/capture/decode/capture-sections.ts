@@ -35,7 +35,7 @@ export async function* captureSections(
     maxFrameBytes: MAX_FRAME_BYTES,
     onExchange: (exchange) => reporter.add(exchange),
   })
-  for (let isEnd = false; !isEnd; ) {
+  for (let isEnd = false; !isEnd;) {
     const chunk = await reader.take(CHUNK_BYTES)
     isEnd = chunk.length === 0
     if (isEnd) file.end()

@@ -108,7 +108,7 @@ function requestAnsweredBy(
 /** Returns the end offsets of size-prefixed frames. The last frame may be truncated. */
 function endsOf(bytes: Buffer): number[] {
   const ends: number[] = []
-  for (let at = 0; bytes.length - at >= SIZE_BYTES; ) {
+  for (let at = 0; bytes.length - at >= SIZE_BYTES;) {
     const size = bytes.readInt32BE(at)
     if (size < SIZE_BYTES) break
     at += SIZE_BYTES + size

@@ -159,7 +159,7 @@ class PcapngBlocks {
 function interfaceOf(integers: Integers): Interface {
   let perSecond = MICROS
   let offsetSeconds = 0
-  for (let at = 8; at + 4 <= integers.bytes.length; ) {
+  for (let at = 8; at + 4 <= integers.bytes.length;) {
     const [code, length] = [integers.uint16(at), integers.uint16(at + 2)]
     if (code === InterfaceOption.END) break
     const value = integers.bytes[at + 4] ?? 0

@@ -40,7 +40,7 @@ export async function readTail(log: Log, minOffset = 0): Promise<LogTail | undef
   const start = Math.max(minOffset, log.logStartOffset, end - TAIL_OFFSETS)
   const epochBefore = start === 0 ? 0 : (log.epochForOffset(start - 1) ?? Infinity)
   const batches: Buffer[] = []
-  for (let offset = start; offset < end; ) {
+  for (let offset = start; offset < end;) {
     const read = await readBatches(log, offset, end, READ_BYTES)
     if (read === undefined) return undefined
     if (read.length === 0) break

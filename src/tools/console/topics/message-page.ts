@@ -192,7 +192,7 @@ export async function startOfLast(
     timestampMs: record.timestamp,
   })
   let at: Position = { edge: 'newest' }
-  for (let left = count; ; ) {
+  for (let left = count; ;) {
     const max = Math.min(left, COUNTING_ROWS)
     const query: PageQuery = { ...source, at, direction: 'before', max }
     const { rows, before, starts } = await messagePage(brokers, clock, query, rowOf)

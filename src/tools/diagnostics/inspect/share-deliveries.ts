@@ -165,7 +165,7 @@ export class ShareDeliveries {
     const log = new InspectedTopic(topic, this.running, this.clock)
     const found: ShareRecordView[] = []
     let next = 0
-    for (let at = 0; at < runs.length && found.length < max; ) {
+    for (let at = 0; at < runs.length && found.length < max;) {
       const from = Math.max(next, runs[at]!.firstOffset)
       const records = await log.records(
         withHeapLimit({ partition, from, isolation, max: RECORDS_PER_READ }),

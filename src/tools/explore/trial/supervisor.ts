@@ -36,7 +36,7 @@ export class Supervisor {
    */
   async run(beforeRestart: () => Promise<void>): Promise<void> {
     const { clock } = this
-    for (let exits = 0; !clock.isOver; ) {
+    for (let exits = 0; !clock.isOver;) {
       const instance = this.#second ?? this.launch()
       this.#current = instance
       this.#second = undefined

@@ -47,7 +47,7 @@ export class TrialClock {
 
   /** Polls a condition. Resolves with false after `ms`, or when the trial ends. */
   async until(isMet: () => boolean | Promise<boolean>, ms: number): Promise<boolean> {
-    for (const endMs = this.nowMs() + ms; !this.isOver && this.nowMs() < endMs; ) {
+    for (const endMs = this.nowMs() + ms; !this.isOver && this.nowMs() < endMs;) {
       if (await isMet()) return true
       await this.wait(POLL_MS)
     }

@@ -30,7 +30,7 @@ export function generatedSource(
 ): RecordSource {
   return function* () {
     const next = generator.start(topic)
-    for (let index = 0; index < count; ) {
+    for (let index = 0; index < count;) {
       const chunk: SourceRecord[] = []
       let bytes = 0
       while (index < count && chunk.length < MAX_CHUNK_RECORDS && bytes < MAX_CHUNK_BYTES) {

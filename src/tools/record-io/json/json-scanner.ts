@@ -83,7 +83,7 @@ export class JsonScanner {
     if (!this.hasSpaces) return bytes
     const compact = Buffer.allocUnsafe(bytes.length)
     let length = 0
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       at = this.#skipSpaces(bytes, at)
       const end =
         byteAt(bytes, at) === QUOTE ? stringEnd(bytes, at) : Math.min(at + 1, bytes.length)

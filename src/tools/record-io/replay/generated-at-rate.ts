@@ -22,7 +22,7 @@ export function generatedAtRate(
 ): RecordSource {
   return async function* () {
     const next = generator.start(topic)
-    for (let index = 0; index < count; ) {
+    for (let index = 0; index < count;) {
       const untilMs = await timing.reach(dueMsAtRate(index, rate))
       const chunk: SourceRecord[] = []
       let bytes = 0

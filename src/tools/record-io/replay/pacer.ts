@@ -63,7 +63,7 @@ export async function* whenDue<T extends { readonly dueMs: number }>(
   items: readonly T[],
   timing: Timing,
 ): AsyncGenerator<readonly T[]> {
-  for (let start = 0; start < items.length; ) {
+  for (let start = 0; start < items.length;) {
     const untilMs = await timing.reach(items[start]!.dueMs)
     let end = start + 1
     while (end < items.length && items[end]!.dueMs <= untilMs) end++

@@ -119,7 +119,7 @@ export async function readCommitted(log: Log, maxBytes: number): Promise<Consume
   const consumed: ConsumedRecord[] = []
   const end = log.lastStableOffset
   const aborting = new Set<number>()
-  for (let offset = log.logStartOffset; offset < end; ) {
+  for (let offset = log.logStartOffset; offset < end;) {
     const slice = await log.readCommitted(offset, maxBytes, end, true)
     const { records } = slice
     if (records.length === 0) break

@@ -78,7 +78,7 @@ for (const [way, prepare] of [
         return NOISE.subarray(start, start + random.int(FRAME_SIZES[random.int(4)]!))
       })
       const stream = Buffer.concat(sent.map(sized))
-      for (let at = 0; at < stream.length; ) {
+      for (let at = 0; at < stream.length;) {
         const end = at + 1 + random.int(FRAME_SIZES[random.int(4)]!)
         await new Promise((resolve) => client.write(stream.subarray(at, end), resolve))
         if (random.int(2) === 0) await new Promise((resolve) => setImmediate(resolve))

@@ -53,7 +53,7 @@ t.test('segment.jitter.ms rolls each segment earlier by a random amount', async 
     if (n > 0) log.roll()
     await append(log, batchOf(['first'], { timestamp: first }))
     let age = 0
-    for (const before = log.segmentCount; log.segmentCount === before; ) {
+    for (const before = log.segmentCount; log.segmentCount === before;) {
       age += 10
       await append(log, batchOf(['next'], { timestamp: first + age }))
     }

@@ -55,7 +55,7 @@ export function useSearch({
       setState({ results, isRunning: true })
       const maxRows = results.rows.length + ENOUGH_ROWS
       const untilMs = performance.now() + SEARCH_MS
-      for (let isRunning = true; isRunning; ) {
+      for (let isRunning = true; isRunning;) {
         const body = { cursors: results.nextCursors, conditions, deserializers, columns, times }
         const pages = await postQuery<readonly SearchPage[]>('api/search/records', body, { signal })
         signal.throwIfAborted()

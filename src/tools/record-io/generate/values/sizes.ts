@@ -23,7 +23,7 @@ export class SmallestSizes {
     private readonly failures: ReadonlyMap<Shape, string>,
   ) {
     this.#visit(root, '', new Set())
-    for (let isChanged = true; isChanged; ) {
+    for (let isChanged = true; isChanged;) {
       isChanged = false
       for (const shape of this.paths.keys()) {
         const size = this.#compute(shape)
