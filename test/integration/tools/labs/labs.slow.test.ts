@@ -8,9 +8,6 @@ import { course } from '../../../../src/tools/labs/terminal/index.js'
 import { findWinner } from '../../../../src/tools/labs/terminal/throughput.js'
 import { ciOrSoak } from '../../../support/soak.js'
 
-// Labs spend most of their time waiting for conditions.
-t.jobs = 3
-
 const labs = course.flatMap((chapter) => chapter.labs)
 
 const eachValue = ({ settings }: Lab): Settings[] => [
@@ -48,39 +45,43 @@ function stableResult({ name, steps }: LabReport): string {
   return JSON.stringify(findings.filter((each) => 'answer' in each))
 }
 
-for (const lab of labs) {
-  t.test(`${lab.name}: all claims hold, and the run answers each prediction`, async (t) => {
-    const results = new Map<string, string>()
-    const keyOf = (settings: Settings) => JSON.stringify(resolveSettings(lab, settings))
-    for (const settings of ciOrSoak(eachValue, allCombinations)(lab)) {
-      const reporter = new Reporter()
-      await t.resolves(runLab(lab, reporter, settings), JSON.stringify(settings))
-      const { steps } = reporter.report
-      t.ok(
-        steps.some(({ prediction }) => prediction),
-        'has a prediction',
-      )
-      for (const { says, prediction, findings } of steps) {
+t.test('labs', async (t) => {
+  // Labs spend most of their time waiting. On the root test, this would also affect the next files.
+  t.jobs = 3
+  for (const lab of labs) {
+    t.test(`${lab.name}: all claims hold, and the run answers each prediction`, async (t) => {
+      const results = new Map<string, string>()
+      const keyOf = (settings: Settings) => JSON.stringify(resolveSettings(lab, settings))
+      for (const settings of ciOrSoak(eachValue, allCombinations)(lab)) {
+        const reporter = new Reporter()
+        await t.resolves(runLab(lab, reporter, settings), JSON.stringify(settings))
+        const { steps } = reporter.report
         t.ok(
-          findings.some((finding) => 'claim' in finding),
-          `checked: ${says}`,
+          steps.some(({ prediction }) => prediction),
+          'has a prediction',
         )
-        const answers = findings.flatMap((each) => ('answer' in each ? each.answer : []))
-        t.strictSame(
-          answers.map((each) => prediction?.choices.includes(each)),
-          prediction ? [true] : [],
-          `answer: ${answers}`,
-        )
+        for (const { says, prediction, findings } of steps) {
+          t.ok(
+            findings.some((finding) => 'claim' in finding),
+            `checked: ${says}`,
+          )
+          const answers = findings.flatMap((each) => ('answer' in each ? each.answer : []))
+          t.strictSame(
+            answers.map((each) => prediction?.choices.includes(each)),
+            prediction ? [true] : [],
+            `answer: ${answers}`,
+          )
+        }
+        results.set(keyOf(settings), stableResult(reporter.report))
       }
-      results.set(keyOf(settings), stableResult(reporter.report))
-    }
-    t.ok(lab.settings.length > 0, 'has a setting')
-    for (const { name, values } of lab.settings) {
-      const distinct = new Set(values.map((value) => results.get(keyOf({ [name]: value }))))
-      t.ok(distinct.size > 1, `${name} changes the result`)
-    }
-  })
-}
+      t.ok(lab.settings.length > 0, 'has a setting')
+      for (const { name, values } of lab.settings) {
+        const distinct = new Set(values.map((value) => results.get(keyOf({ [name]: value }))))
+        t.ok(distinct.size > 1, `${name} changes the result`)
+      }
+    })
+  }
+})
 
 t.test('docs/guides/study/labs.md lists all labs', async (t) => {
   const page = readFileSync('docs/guides/study/labs.md', 'utf8')
