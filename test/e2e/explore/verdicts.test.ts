@@ -109,7 +109,7 @@ t.test('an unconfirmed replay shows the output, and exits with 3', async (t) => 
   t.match(await replay('error:Produce::1:60000ms'), {
     exitCode: 3,
     stdout:
-      /^\nINCONCLUSIVE: 1 trial failed without confirmation, and records may be lost in 1 .*Test output:\n( {2}[^\n]*\n)* {2}not sent/s,
+      /^\nINCONCLUSIVE: 1 trial failed without confirmation, and records may be lost in 1 .*Test output:\n( {2}\(node:\d+\) TimeoutNegativeWarning([^\n]*\n){3})? {2}not sent/s,
   })
   for (const [id, ...expected] of [
     ['error:Produce::1:60000ms', 3, 'inconclusive', ['unconfirmed']],
