@@ -4,7 +4,10 @@ import {
   baseOffset,
   batchesOf,
   lastOffset,
+  producerId,
   setPartitionLeaderEpoch,
+  setProducerId,
+  updateChecksum,
 } from '../../../protocol/records/index.js'
 import { MAX_RELATIVE_OFFSET } from '../../../storage/index/offset-index.js'
 import { completed } from '../../../util/completed.js'
@@ -12,6 +15,12 @@ import type { LocalBrokers } from '../../diagnostics/local-broker.js'
 
 /** Replicas catch up within milliseconds, unless too few of them are available. */
 const REPLICATION_TIMEOUT_MS = 5000
+
+/**
+ * Added to the producer ids of copied batches. This broker assigns the same ids, and would discard the records
+ * of such a producer as duplicates.
+ */
+const PRODUCER_ID_SHIFT = 10 ** 15
 
 export interface PartitionCopy {
   readonly topic: string
@@ -38,7 +47,10 @@ async function append(running: LocalBrokers, copy: PartitionCopy): Promise<void>
   let isEmpty = true
   for await (const batches of copy.slices) {
     isEmpty = false
-    for (const at of batchesOf(batches)) setPartitionLeaderEpoch(batches, at, partition.leaderEpoch)
+    for (const at of batchesOf(batches)) {
+      setPartitionLeaderEpoch(batches, at, partition.leaderEpoch)
+      shiftProducerId(batches, at)
+    }
     for (const run of runsForOneSegment(batches)) {
       await completed((done) => partition.appendWithOffsets(run, done))
     }
@@ -47,6 +59,13 @@ async function append(running: LocalBrokers, copy: PartitionCopy): Promise<void>
     await completed((done) => log.truncateFullyAndStartAt(copy.endOffset, done))
     log.updateHighWatermark(copy.endOffset)
   }
+}
+
+function shiftProducerId(batches: Buffer, at: number): void {
+  const id = producerId(batches, at)
+  if (id < 0 || id >= PRODUCER_ID_SHIFT) return
+  setProducerId(batches, at, id + PRODUCER_ID_SHIFT)
+  updateChecksum(batches, at)
 }
 
 /** Splits batches at a gap that exceeds the offsets of one segment, because a log rolls only between appends. */

@@ -3,10 +3,7 @@ import {
   batchesOf,
   batchSize,
   maxTimestamp,
-  producerId,
   setBaseOffset,
-  setProducerId,
-  updateChecksum,
 } from '../../../../protocol/records/index.js'
 import type { Admin } from '../../../admin/admin.js'
 import type { LocalBrokers } from '../../../diagnostics/local-broker.js'
@@ -17,12 +14,6 @@ import { loadPartitions, type PartitionCopy } from '../partition-copy.js'
 import { hasHadRecords } from '../seed-tracker.js'
 import type { ClonedPartition, ClonedTopic } from './description.js'
 import type { StoredClone } from './stored-clone.js'
-
-/**
- * Added to the source's producer ids. This broker assigns the same ids, and would discard the records
- * of such a new producer as duplicates.
- */
-const PRODUCER_ID_SHIFT = 10 ** 15
 
 const EMPTY_BROKER =
   'Load the clone into an empty broker without other seeds, for example with samsa start --memory --no-project'
@@ -162,13 +153,7 @@ function protectCopy({ services, isLocalOnly }: LocalBrokers): void {
 
 async function* adapted(slices: AsyncIterable<Buffer>, shift: number): AsyncGenerator<Buffer> {
   for await (const slice of slices) {
-    for (const at of batchesOf(slice)) {
-      setBaseOffset(slice, at, baseOffset(slice, at) + shift)
-      const id = producerId(slice, at)
-      if (id < 0 || id >= PRODUCER_ID_SHIFT) continue
-      setProducerId(slice, at, id + PRODUCER_ID_SHIFT)
-      updateChecksum(slice, at)
-    }
+    for (const at of batchesOf(slice)) setBaseOffset(slice, at, baseOffset(slice, at) + shift)
     yield slice
   }
 }
