@@ -83,6 +83,7 @@ export type {
   LockedRecords,
   RedeliveredRecords,
 } from './tools/embedded/faults/faults.js'
+export type { BrokerSnapshot } from './tools/embedded/image/snapshot.js'
 export type { BrokerClock, Duration } from './tools/embedded/nodes/logical-clock.js'
 export type {
   ClientIdentity,
@@ -123,7 +124,6 @@ export type {
   TopicSeed,
 } from './tools/embedded/seed/seed.js'
 export type { TemplateSeed } from './tools/embedded/seed/template-seed.js'
-export type { BrokerSnapshot } from './tools/embedded/snapshot/snapshot.js'
 export type {
   Exploration,
   ExploreCaveat,

@@ -37,7 +37,7 @@ type Broker struct {
 	ControlURL string
 	// ControlToken is sent to the HTTP API. It is empty if the API requires none.
 	ControlToken string
-	// SchemaRegistryURL is the URL of the schema registry. It is set with the option "--schema-registry=0".
+	// SchemaRegistryURL is the URL of the schema registry. The option "--schema-registry=0" or a clone with schemas sets it.
 	SchemaRegistryURL string
 	// CAFile is the path of the PEM certificate that clients must trust. It is set with the option "--tls".
 	CAFile string

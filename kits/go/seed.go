@@ -49,7 +49,7 @@ func (b *Broker) SeedFile(path string) {
 	extension := filepath.Ext(path)
 	content, err := os.ReadFile(path)
 	if info, statErr := os.Stat(path); statErr == nil && info.IsDir() {
-		err = b.loadSeed(path, nil, "", "")
+		err = b.loadClone(path)
 	} else if err == nil {
 		topic := strings.TrimSuffix(filepath.Base(path), extension)
 		err = b.loadSeed(path, content, seedMediaTypes[strings.ToLower(extension)], topic)
@@ -57,6 +57,17 @@ func (b *Broker) SeedFile(path string) {
 	if err != nil {
 		b.t.Fatalf("samsa: %s: %v", path, err)
 	}
+}
+
+// loadClone also reads the URL of the schema registry, which a clone with schemas enables.
+func (b *Broker) loadClone(path string) error {
+	if err := b.loadSeed(path, nil, "", ""); err != nil || b.SchemaRegistryURL != "" {
+		return err
+	}
+	var health struct{ SchemaRegistryURL string }
+	err := b.call("GET", "/health", nil, &health)
+	b.SchemaRegistryURL = health.SchemaRegistryURL
+	return err
 }
 
 // loadSeed sends a seed in one request. If it is binary, is too large or names other files, samsa seed uploads it.

@@ -105,7 +105,7 @@ class Samsa(SeedOperations, RecordOperations, FaultOperations):
             #: The ``host:port`` that clients connect to.
             self.bootstrap_servers: str = ready["bootstrapServers"]
             #: None without a schema registry.
-            self.schema_registry_url: Optional[str] = ready["schemaRegistryUrl"]
+            self.schema_registry_url = ready["schemaRegistryUrl"]
             self.control_url = ready["controlUrl"]
             self.control_token = ready["controlToken"]
             #: Path of the CA certificate that clients must trust; None without TLS.

@@ -32,6 +32,8 @@ SEED_MEDIA_TYPES = {
 
 
 class SeedOperations(ControlClient):
+    schema_registry_url: Optional[str]
+
     def topics(self, *names: str) -> None:
         """Adds empty topics to the seed."""
         self.seed({"topics": {name: {} for name in names}})
@@ -54,6 +56,9 @@ class SeedOperations(ControlClient):
             raise SamsaError(f"{path}: {error}", error.code) from None
         if not is_loaded:
             self._upload_seed(str(path), b"")
+        if path.is_dir() and self.schema_registry_url is None:
+            # A clone with schemas enables the registry.
+            self.schema_registry_url = self.call("GET", "/health").get("schemaRegistryUrl")
 
     def _post_seed(self, content: bytes, media_type: Optional[str], topic: str) -> bool:
         """Sends a seed in one request. Returns False if it is binary, is too large or names other files."""

@@ -90,8 +90,11 @@ export class Admin {
   }
 
   /** Returns the partition count and the configs that a new topic would have, without creating it. */
-  async validateTopic(topic: TopicToCreate): Promise<CreateTopicsResponse['topics'][number]> {
-    return (await this.#createTopics([topic], true)).topics[0]!
+  async validateTopic(
+    topic: TopicToCreate,
+    client?: RequestClient,
+  ): Promise<CreateTopicsResponse['topics'][number]> {
+    return (await this.#createTopics([topic], true, client)).topics[0]!
   }
 
   async #createTopics(
@@ -182,15 +185,18 @@ export class Admin {
   }
 
   /** Checks a change of a topic's configs without applying it. @throws KafkaError */
-  async validateTopicConfigs(topic: string, configs: ReadonlyMap<string, string>): Promise<void> {
-    const result = await alterConfigs(
-      this.#client,
-      ConfigResourceType.TOPIC,
-      topic,
-      [...configs],
-      true,
-    )
-    require(result.errorCode, topic, result.errorMessage)
+  validateTopicConfigs(topic: string, configs: ReadonlyMap<string, string>): Promise<void> {
+    return this.validateConfigs(ConfigResourceType.TOPIC, topic, configs)
+  }
+
+  /** Checks a change of configs without applying it. @throws KafkaError */
+  async validateConfigs(
+    resourceType: ConfigResourceType,
+    resourceName: string,
+    configs: ReadonlyMap<string, string>,
+  ): Promise<void> {
+    const result = await alterConfigs(this.#client, resourceType, resourceName, [...configs], true)
+    require(result.errorCode, resourceName, result.errorMessage)
   }
 
   /** @param remove configs to reset to their defaults */

@@ -1,5 +1,7 @@
 import { addressText, parseAddress } from '../../env/net/address-text.js'
 import type { Endpoint } from '../../metadata/cluster.js'
+import { registrySettings } from '../../metadata/config/schema-validation.js'
+import { configTexts } from '../admin/config-texts.js'
 import { IsolatedBrokers, isolatedOptions } from './api/isolated-brokers.js'
 import type { RunningBroker } from './api/running-broker.js'
 import type { ConsoleLoader, ControlContext } from './control/context.js'
@@ -8,6 +10,7 @@ import type { BrokerNode } from './nodes/broker-node.js'
 import { BrokerParts, type CliNodeOptions, memoryNodeOptions } from './nodes/broker-parts.js'
 import { BrokerSecurity } from './nodes/security/broker-security.js'
 import { checkOptions } from './options/check-options.js'
+import { scratchOptions } from './options/scratch-options.js'
 import type { BrokerOptions } from './options/start-options.js'
 import { withDefaultLogger } from './options/user-logger.js'
 import { withCloneRegistry } from './seed/loaded-seed.js'
@@ -91,7 +94,7 @@ export class EmbeddedBroker extends EmbeddedKafka implements RunningBroker {
   async #startCopy(): Promise<EmbeddedBroker> {
     const { loadConsole, setting } = this
     const options = isolatedOptions(
-      { ...this.options, controlToken: this.controlToken },
+      { ...this.options, controlToken: this.controlToken, ...this.registryOption },
       setting?.properties,
     )
     const copy = await EmbeddedBroker.start(options, loadConsole, {
@@ -100,6 +103,20 @@ export class EmbeddedBroker extends EmbeddedKafka implements RunningBroker {
     })
     await copy.beginAsCopyOf(this, setting?.faults)
     return copy
+  }
+
+  protected async startScratch(settings: readonly [string, string][]): Promise<EmbeddedBroker> {
+    const { asVersion, config } = this.options
+    const own = this.setting?.properties ?? configTexts(config)
+    const registry = registrySettings(this.registry !== undefined)
+    const { config: given, ...options } = scratchOptions(asVersion, [
+      ...registry,
+      ...own,
+      ...settings,
+    ])
+    const security = await BrokerSecurity.create(options)
+    const node = memoryNodeOptions({ ...options, config: given, profile: this.profile }, security)
+    return EmbeddedBroker.start(options, this.loadConsole, node)
   }
 
   /** The client listeners. */

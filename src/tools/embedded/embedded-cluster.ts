@@ -1,7 +1,9 @@
 import { isDirectoryRemoved } from '../../env/disk/disk.js'
 import { addressText } from '../../env/net/address-text.js'
+import { registrySettings } from '../../metadata/config/schema-validation.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import type { Log } from '../../storage/log/log.js'
+import { configTexts } from '../admin/config-texts.js'
 import type { WaitOptions } from './api/expectations.js'
 import { IsolatedBrokers, isolatedOptions } from './api/isolated-brokers.js'
 import type { ClusterBroker, RunningCluster } from './api/running-cluster.js'
@@ -15,6 +17,7 @@ import type { BrokerNode } from './nodes/broker-node.js'
 import { BrokerSecurity } from './nodes/security/broker-security.js'
 import { checkClusterOptions, checkIsolation, checkLink } from './options/check-options.js'
 import type { Isolation, LinkOptions } from './options/link-options.js'
+import { scratchOptions } from './options/scratch-options.js'
 import type { ClusterOptions } from './options/start-options.js'
 import { withDefaultLogger } from './options/user-logger.js'
 import { CleanupHold } from './seed/cleanup-hold.js'
@@ -101,12 +104,24 @@ export class EmbeddedCluster extends EmbeddedKafka implements RunningCluster {
 
   async #startCopy(): Promise<EmbeddedCluster> {
     const security = this.parts.security.copy()
-    const options = isolatedOptions({ ...this.options, controlToken: this.controlToken })
+    const options = isolatedOptions({
+      ...this.options,
+      controlToken: this.controlToken,
+      ...this.registryOption,
+    })
     const copy = await EmbeddedCluster.start(options, this.loadConsole, {
       security,
     })
     await copy.beginAsCopyOf(this, this.setting?.faults)
     return copy
+  }
+
+  protected startScratch(settings: readonly [string, string][]): Promise<EmbeddedCluster> {
+    const { asVersion, config } = this.options
+    const registry = registrySettings(this.registry !== undefined)
+    const options = scratchOptions(asVersion, [...registry, ...configTexts(config), ...settings])
+    const { profile, brokers } = this
+    return EmbeddedCluster.start({ ...options, profile, brokers: brokers.length }, this.loadConsole)
   }
 
   protected get controls(): Pick<ControlContext, 'cluster' | 'clusterParts'> {

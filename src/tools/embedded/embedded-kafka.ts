@@ -4,6 +4,7 @@ import type { HttpHandler } from '../../env/net/http.js'
 import { callWithin } from '../../env/time/call-within.js'
 import { type Clock, withTimeout } from '../../env/time/clock.js'
 import type { StallWatch } from '../../env/time/stall-watch.js'
+import { ConfigResourceType } from '../../metadata/config/resource.js'
 import type { MetadataImage } from '../../metadata/image.js'
 import type { BrokerServer } from '../../node/broker-server.js'
 import { KafkaError } from '../../protocol/errors.js'
@@ -59,9 +60,12 @@ import { RESET_MODES, TestScopes } from './api/test-scopes.js'
 import { TestTopic } from './api/test-topic.js'
 import { TestWarnings, type Warnings } from './api/test-warnings.js'
 import { IncompleteResultError } from './checks/incomplete-result-error.js'
+import type { SeededImage } from './contents/baseline.js'
 import type { ConsoleLoader, ControlContext } from './control/context.js'
 import { type ControlServer, openControlServer } from './control/control-server.js'
 import type { FaultSpec } from './faults/fault-spec.js'
+import type { Image } from './image/image.js'
+import type { BrokerSnapshot } from './image/snapshot.js'
 import type { BrokerNode } from './nodes/broker-node.js'
 import type { Instruments } from './nodes/instruments.js'
 import { BrokerAcls } from './nodes/security/acls.js'
@@ -71,10 +75,9 @@ import type { Instrumented } from './nodes/server-faults.js'
 import { checkFailOnWarnings } from './options/check-options.js'
 import type { BrokerOptions } from './options/start-options.js'
 import { describeHold } from './seed/held-topics.js'
-import type { LoadedSeed } from './seed/loaded-seed.js'
+import { hasClonedSchemas, type LoadedSeed } from './seed/loaded-seed.js'
 import { checkTopic, type Seed } from './seed/seed.js'
 import { loadSeed } from './seed/seed-file.js'
-import type { BrokerSnapshot } from './snapshot/snapshot.js'
 
 const INTERNAL_TOPIC = /^__(consumer_offsets|transaction_state|share_group_state)$/
 
@@ -126,6 +129,7 @@ export abstract class EmbeddedKafka implements RunningBrokers {
   protected registry: RegistryServer | undefined
   readonly #parts: TestParts
   readonly #givenAcls
+  readonly #allowsRegistry: boolean
   #closing: Promise<void> | undefined
   #restarting: Promise<void> | undefined
 
@@ -135,6 +139,7 @@ export abstract class EmbeddedKafka implements RunningBrokers {
     const { deliveryWatch, shareHistory, checks, strict } = parts.instruments
     this.#parts = parts
     this.#givenAcls = options.acls
+    this.#allowsRegistry = options.schemaRegistry !== false
     this.authority = parts.security.tls?.authority.certificate
     this.users = parts.security.users
     this.acls = new BrokerAcls(
@@ -160,12 +165,13 @@ export abstract class EmbeddedKafka implements RunningBrokers {
       histories: parts.instruments.histories,
       clocks,
       registry: () => parts.instruments.schemas.get(),
-      cleanupHold: parts.nodes[0]!.cleanupHold,
+      loadInScratch: (seeds, initial) => this.#loadInScratch(seeds, initial),
+      isUsable: () => parts.failure === undefined && parts.nodes.some(({ isRunning }) => isRunning),
       isTested: () => parts.instruments.isAttached,
       isInMemory: parts.nodes[0]!.disk.isMemoryStore,
     })
     this.content.isUndoEnabled =
-      options.directory !== undefined || options.controlPort !== undefined
+      !parts.nodes[0]!.disk.isMemoryStore || options.controlPort !== undefined
     this.#groups = this.#createGroups(parts)
     this.#skipped = new SkippedRecords(() => parts.running, this.content.records, deliveryWatch)
     this.#warnings = this.#createWarnings(options, parts)
@@ -277,6 +283,11 @@ export abstract class EmbeddedKafka implements RunningBrokers {
 
   get schemaRegistry(): RegistryServer | undefined {
     return this.registry
+  }
+
+  /** The option that gives a copy the registry, which a clone can have enabled since the start. */
+  protected get registryOption(): Pick<BrokerOptions, 'schemaRegistry'> {
+    return this.registry === undefined ? {} : { schemaRegistry: true }
   }
 
   /** Returns the certificates and credentials that a client needs to connect. */
@@ -416,13 +427,41 @@ export abstract class EmbeddedKafka implements RunningBrokers {
   }
 
   async seed(seed: Seed | string): Promise<void> {
-    await this.#seeding.run(async () => this.content.seed(await loadSeed(seed)))
+    await this.#seeding.run(async () => this.#addSeed(await loadSeed(seed)))
   }
 
   /** Like {@link seed}, for a seed that `loadSeed` has returned. */
   async applySeed(seed: Seed): Promise<void> {
-    await this.#seeding.run(() => this.content.seed(seed))
+    await this.#seeding.run(() => this.#addSeed(seed))
   }
+
+  /** @returns warnings */
+  async #addSeed(seed: LoadedSeed): Promise<readonly string[]> {
+    const warnings = await this.content.seed(seed)
+    if (hasClonedSchemas(seed) && this.#allowsRegistry && this.#closing === undefined)
+      this.registry ??= await openRegistry({ schemaRegistry: true }, this.#parts, {})
+    return warnings
+  }
+
+  async #loadInScratch(
+    seeds: readonly LoadedSeed[],
+    initial: Image,
+  ): Promise<SeededImage<BrokerSnapshot>> {
+    const { metadata, config } = this.#parts.running.services
+    const retentionMs = config.topicConfig(new Map()).text('retention.ms')!
+    const scratch = await this.startScratch([
+      ...metadata.configs(ConfigResourceType.BROKER, ''),
+      ['log.retention.ms', retentionMs],
+    ])
+    try {
+      return await scratch.content.loadAsScratch(seeds, initial)
+    } finally {
+      await scratch.close()
+    }
+  }
+
+  /** Starts temporary in-memory brokers with the settings of these, and with further ones. */
+  protected abstract startScratch(settings: readonly [string, string][]): Promise<EmbeddedKafka>
 
   async reset(options: ResetOptions = {}): Promise<void> {
     this.#parts.instruments.checks.options('reset', options, {
@@ -489,7 +528,12 @@ export abstract class EmbeddedKafka implements RunningBrokers {
   }
 
   async undoReset(): Promise<void> {
-    await this.content.undo()
+    await this.#undo()
+  }
+
+  async #undo(): Promise<RestoreResult> {
+    await this.#checkLeaders('The copy of the current data', [...this.topics(), OFFSETS_TOPIC])
+    return this.content.undo()
   }
 
   async #resetAndWarn(options?: ResetOptions): Promise<ResetResult> {
@@ -695,9 +739,9 @@ export abstract class EmbeddedKafka implements RunningBrokers {
       ...this.controls,
       broker: this,
       content: {
-        seed: (seed) => this.#seeding.run(() => this.content.seed(seed)),
+        seed: (seed) => this.#seeding.run(() => this.#addSeed(seed)),
         reset: (options) => this.#resetAndWarn(options),
-        undo: () => this.content.undo(),
+        undo: () => this.#undo(),
         restore: (snapshot) => this.content.restore(snapshot),
       },
       listings: this.#listings,

@@ -1,37 +1,52 @@
-import { isDeepStrictEqual } from '../../../env/values.js'
-import { partitionName } from '../../../protocol/topic-partition.js'
 import { Admin } from '../../admin/admin.js'
-import { requireResponses } from '../../admin/inspect/coordinators.js'
 import { groupIds } from '../../admin/inspect/groups.js'
-import { OPEN_STATES, transactionListing } from '../../admin/inspect/transactions.js'
 import type { ClientHistory } from '../../diagnostics/history/client-history.js'
 import type { RequestJournal } from '../../diagnostics/journal.js'
 import type { LocalBrokers } from '../../diagnostics/local-broker.js'
 import type { ShareHistory } from '../../diagnostics/share-history.js'
 import type { DeliveryWatch } from '../../diagnostics/watch/delivery-watch.js'
+import { SCHEMAS_TOPIC } from '../../schema-registry/model.js'
 import type { SchemaRegistry } from '../../schema-registry/registry.js'
+import {
+  type Baseline,
+  fingerprintOf,
+  imageOfSeeds,
+  MAX_BASELINE_BYTES,
+  namesOf,
+  type ScratchLoader,
+  type SeededImage,
+  tooLarge,
+} from '../contents/baseline.js'
+import { capture, recordBytes, resourceConfigs } from '../contents/capture.js'
+import { type InstallMode, install } from '../contents/install.js'
+import type { CloneTarget } from '../contents/load-clone.js'
+import {
+  type Replacement,
+  replace,
+  rollBackInterrupted,
+  type UndoState,
+  unchangedError,
+} from '../contents/replace.js'
+import { FileUndo, MemoryUndo, type UndoStore } from '../contents/undo.js'
+import { hasAllBrokers, loadWhole, removeUnfinishedLoad } from '../contents/unfinished-load.js'
 import type { RequestGate } from '../faults/request-gate.js'
 import type { StrictProfile } from '../faults/strict/strict-profile.js'
+import { EMPTY_IMAGE, groupIdsOf, type Image, RestoreError } from '../image/image.js'
+import { type BrokerSnapshot, requireSnapshot, toSnapshot } from '../image/snapshot.js'
 import type { MovableClocks } from '../nodes/broker-clock.js'
+import { cancelRollback, contentDirectories } from '../nodes/content-files.js'
 import type { RemovedMembers } from '../nodes/removed-members.js'
 import type { ServerFaults } from '../nodes/server-faults.js'
-import type { CleanupHold } from '../seed/cleanup-hold.js'
-import type { LoadedSeed } from '../seed/loaded-seed.js'
+import { withClonesFirst, withoutClonedSettings } from '../seed/clone-precedence.js'
+import { type ClonedSeed, isClone, type LoadedSeed } from '../seed/loaded-seed.js'
 import { SeedLoader, type SeedLoaderOptions } from '../seed/seed-loader.js'
-import { trackRestoredTopics } from '../seed/seed-tracker.js'
 import { type RecordRun, TransactionWriter } from '../seed/seed-transactions.js'
-import { capture, MAX_COPIED_BYTES, recordBytes, resourceConfigs } from '../snapshot/capture.js'
-import { SnapshotRestorer } from '../snapshot/restore.js'
-import { SCHEMAS_TOPIC } from '../snapshot/shift-offsets.js'
-import { BrokerSnapshot, groupIdsOf, requireSnapshot } from '../snapshot/snapshot.js'
-import { TestRecords } from '../snapshot/test-records.js'
-import { Undo, UndoError } from '../snapshot/undo.js'
-import type { ResetOptions, TopicSchemas } from './running-broker.js'
+import type { ResetOptions } from './running-broker.js'
+import { TestRecords } from './test-records.js'
 
 const UNDO_DISABLED =
   'Nothing to undo: undo requires a directory or a control API. Take a snapshot() before the reset instead'
-
-const TOO_LARGE = `Cannot reset: at the last seed, the broker had more than ${MAX_COPIED_BYTES / 2 ** 20} MiB of records, which is too much to copy. Nothing was deleted. Pass that seed at startup instead`
+const NO_UNDO = 'Nothing to undo: no reset has removed data, or it was already restored'
 
 export interface BrokerContentOptions {
   /** Called on each use, because a restart replaces the result. */
@@ -48,7 +63,9 @@ export interface BrokerContentOptions {
   readonly histories: () => readonly ClientHistory[]
   readonly clocks: MovableClocks
   readonly registry: () => Promise<SchemaRegistry>
-  readonly cleanupHold: CleanupHold | undefined
+  readonly loadInScratch: ScratchLoader
+  /** Whether the brokers run, and have not failed. */
+  readonly isUsable: () => boolean
   /** Whether a test uses the broker, so that resets are frequent. */
   readonly isTested: () => boolean
   /** Whether `memoryBytes` already limits the data. */
@@ -58,29 +75,18 @@ export interface BrokerContentOptions {
 /** Returns warnings. */
 type ApplySeeds = (loader: SeedLoader) => Promise<readonly string[]>
 
+interface SeedResult {
+  readonly warnings: readonly string[]
+  /** The contents after the seed, if they were copied. */
+  readonly copy: BrokerSnapshot | undefined
+}
+
 /** The content that a reset, restore or undo removed. */
 export interface RestoreResult {
   /** Names of the removed topics. */
   readonly topics: readonly string[]
   readonly groups: readonly string[]
-  /** `impossible` if the previous state was too large to save; `unneeded` if nothing was lost. */
-  readonly undo: 'kept' | 'unneeded' | 'impossible'
-}
-
-/** The state that a reset restores: the state after the last seed. */
-export interface Baseline {
-  /** Undefined if the data was too large to copy. */
-  readonly snapshot: BrokerSnapshot | undefined
-  /** The startup seeds that the snapshot lacks. A reset applies them again. */
-  readonly seeds: readonly LoadedSeed[]
-  /** The logical time of the snapshot. */
-  readonly timeMs: number
-  /** Names of the topics that seeds have created. */
-  readonly createdTopics: ReadonlySet<string>
-  /** The subjects that seeds have specified, by topic. */
-  readonly schemas: ReadonlyMap<string, TopicSchemas>
-  /** The seeded open transactions, which a snapshot cannot contain. */
-  readonly open: readonly RecordRun[]
+  readonly undo: UndoState
 }
 
 /** Seeds, snapshots, resets and restores all of a broker's data. */
@@ -89,7 +95,11 @@ export class BrokerContent {
   isUndoEnabled = false
   readonly records: TestRecords
   readonly #admin: Admin
+  readonly #undo: UndoStore
   #baseline: Baseline
+  /** The result of {@link fingerprintOf} when the contents last were exactly those of the baseline. */
+  #fingerprint: string | undefined
+  #hasBegun = false
   #isSeeded = false
   /** Topics that were created by the seeds of a finished test, and that the next test must not see. */
   #discardedTopics: readonly string[] = []
@@ -99,13 +109,14 @@ export class BrokerContent {
   constructor(private readonly options: BrokerContentOptions) {
     this.#admin = new Admin(options.running)
     this.records = new TestRecords(options.running, options.topics)
-    // Keep the configs of a new cluster: Kafka features depend on some of them (KIP-966).
-    const { metadata } = options.running().services
-    const snapshot = new BrokerSnapshot([], [], resourceConfigs(metadata), [])
+    this.#undo = options.isInMemory ? new MemoryUndo() : new FileUndo(options.running)
     this.#baseline = {
-      snapshot,
+      contents: async () => ({ image: EMPTY_IMAGE, open: [] }),
       seeds: [],
       timeMs: options.clocks.clock.now(),
+      topics: new Set(),
+      groups: new Set(),
+      clonedTopics: new Set(),
       createdTopics: new Set(),
       schemas: new Map(),
       open: [],
@@ -123,6 +134,7 @@ export class BrokerContent {
   revertTo(baseline: Baseline, reset: ResetOptions | undefined): void {
     const added = [...this.#baseline.createdTopics].filter((n) => !baseline.createdTopics.has(n))
     this.#discardedTopics = [...this.#discardedTopics, ...added]
+    if (baseline.contents !== this.#baseline.contents) this.#fingerprint = undefined
     this.#baseline = baseline
     this.#dueReset ??= reset
   }
@@ -139,35 +151,61 @@ export class BrokerContent {
 
   /** Applies the startup seeds (see {@link SeedLoader.begin}). A reset restores them, without the data of earlier runs. */
   async begin(seeds: readonly LoadedSeed[]): Promise<void> {
-    const { gate, topics, isTested } = this.options
+    const { running, gate, topics, isTested, loadInScratch } = this.options
+    await this.#removeUnfinishedChanges()
+    // Keep the configs of a new cluster: Kafka features depend on some of them (KIP-966).
+    const image = { ...EMPTY_IMAGE, configs: resourceConfigs(running().services.metadata) }
+    this.#baseline = { ...this.#baseline, contents: async () => ({ image, open: [] }) }
+    this.#fingerprint = fingerprintOf(running(), image)
     if (seeds.length > 0) {
+      // A copy of the new contents makes the first reset faster.
       const mayCopy = isTested() && topics().length === 0
-      await gate.closedDuring(() => this.#applyStartupSeeds(seeds, mayCopy))
+      const { copy } = await gate.closedDuring(() => this.#seedAtStartup(seeds, mayCopy))
+      const contents = copy ? this.#baseline.contents : imageOfSeeds(running, seeds, loadInScratch)
+      this.#baseline = { ...this.#baseline, contents, seeds }
     }
+    this.#hasBegun = true
+  }
+
+  async #removeUnfinishedChanges(): Promise<void> {
+    const target = this.#target()
+    if (hasAllBrokers(target.running)) {
+      await rollBackInterrupted(target, this.#undo)
+      await removeUnfinishedLoad(target)
+      return
+    }
+    for (const { disk, path } of contentDirectories(target.running)) cancelRollback(disk, path)
+  }
+
+  async #seedAtStartup(given: readonly LoadedSeed[], mayCopy: boolean): Promise<SeedResult> {
+    const target = this.#target()
+    const { seeds, warnings } = withClonesFirst(given)
+    const apply: ApplySeeds = async (loader) => {
+      for (const clone of seeds.filter(isClone)) {
+        await (await import('../contents/load-clone.js')).loadStartupClone(target, clone)
+      }
+      return [...warnings, ...(await loader.begin(seeds))]
+    }
+    const result = await loadWhole(target, seeds, () => this.#seed(apply, mayCopy))
     this.#noteSeeds(seeds)
+    return result
   }
 
-  /** @param mayCopy whether a snapshot may replace the seeds in the baseline, which makes later resets faster */
-  async #applyStartupSeeds(seeds: readonly LoadedSeed[], mayCopy: boolean): Promise<void> {
-    const { snapshot } = this.#baseline
-    await this.#seed((loader) => loader.begin(seeds), mayCopy)
-    if (this.#baseline.snapshot !== undefined) return
-    this.#baseline = { ...this.#baseline, snapshot, seeds }
-  }
-
-  /** Applies the startup seeds to emptied topics. Their offsets do not start at 0, so the baseline stays as it is. */
-  async #refill(seeds: readonly LoadedSeed[]): Promise<void> {
-    const before = this.records.ends()
-    const ends = new Map([...before.values()].map((end) => [partitionName(end), end.logEndOffset]))
-    const firstOffset = (topic: string, partition: number): number =>
-      ends.get(partitionName({ topic, partition })) ?? 0
-    await this.#loader({ firstOffset }).begin(seeds)
-    this.records.seeded(before)
+  /** Loads startup seeds into this temporary broker, for another one. */
+  async loadAsScratch(
+    seeds: readonly LoadedSeed[],
+    initial: Image,
+  ): Promise<SeededImage<BrokerSnapshot>> {
+    await install(this.#target(), initial, 'add')
+    const { copy } = await this.#seedAtStartup(seeds, true)
+    return { image: copy!, open: this.#baseline.open }
   }
 
   /** Loads another broker's seeded state, and makes it the reset baseline. */
   async copySeeds(source: BrokerContent): Promise<void> {
-    this.#baseline = { ...source.#baseline, timeMs: this.#baseline.timeMs }
+    const { timeMs, contents: own } = this.#baseline
+    const seeded = source.#isSeeded ? await source.#baseline.contents(false) : await own(false)
+    this.#baseline = { ...source.#baseline, contents: async () => seeded, timeMs }
     if (source.#isSeeded) await this.#restoreBaseline({})
   }
 
@@ -185,7 +223,9 @@ export class BrokerContent {
         valueSchema: topic?.valueSchema === undefined ? earlier?.valueSchema : topic.valueSchema,
       })
     }
-    this.#baseline = { ...this.#baseline, schemas }
+    const cloned = seeds.filter(isClone).flatMap(({ topics = {} }) => Object.keys(topics))
+    const clonedTopics = new Set([...this.#baseline.clonedTopics, ...cloned])
+    this.#baseline = { ...this.#baseline, schemas, clonedTopics }
   }
 
   /**
@@ -196,12 +236,62 @@ export class BrokerContent {
   async seed(seed: LoadedSeed): Promise<readonly string[]> {
     if (this.#dueReset !== undefined) await this.#restoreBaseline(this.#dueReset)
     await this.deleteDiscardedTopics()
-    const warnings = await this.options.gate.closedAfter(
-      () => this.#loader().readAhead(seed),
-      (read) => this.#seed((loader) => loader.apply(seed, new Set(), read), true),
-    )
+    const warnings = isClone(seed)
+      ? await this.options.gate.closedDuring(() => this.#addClone(seed))
+      : await this.#addSeed(seed)
     this.#noteSeeds([seed])
     return warnings
+  }
+
+  #addSeed(given: LoadedSeed): Promise<readonly string[]> {
+    const { seed, warnings } = withoutClonedSettings(given, this.#baseline.clonedTopics)
+    return this.options.gate.closedAfter(
+      () => this.#loader().readAhead(seed),
+      (read) =>
+        this.#add(seed, async (loader) => [
+          ...warnings,
+          ...(await loader.apply(seed, new Set(), read)),
+        ]),
+    )
+  }
+
+  async #add(seed: LoadedSeed, apply: ApplySeeds): Promise<readonly string[]> {
+    const earlier = await this.#onlySeeds()
+    const { warnings, copy } = await this.#seed(apply, true)
+    this.#baseline = { ...this.#baseline, seeds: earlier && copy && [...earlier, seed] }
+    return warnings
+  }
+
+  /** A clone is the initial state, so the earlier seeds are loaded again after it if they are in its way. */
+  async #addClone(seed: ClonedSeed): Promise<readonly string[]> {
+    const { addClone, findConflict } = await import('../contents/load-clone.js')
+    const { running, topics, loadInScratch } = this.options
+    const target = this.#target()
+    const earlier = await this.#onlySeeds()
+    if (earlier === undefined || (await findConflict(target, seed)) === undefined) {
+      return this.#add(seed, async () => {
+        await loadWhole(target, [seed], () => addClone(target, seed))
+        return []
+      })
+    }
+    const seeds = [...earlier, seed]
+    const contents = imageOfSeeds(running, seeds, loadInScratch)
+    const seeded = await contents(false)
+    await this.#installSeeded('seed', seeded, 'replace')
+    const createdTopics = new Set([...this.#baseline.createdTopics, ...topics()])
+    this.#baseline = { ...this.#baseline, ...namesOf(seeded.image), contents, seeds, createdTopics }
+    return []
+  }
+
+  /** Returns the seeds of the current contents, or undefined if these have anything else. */
+  async #onlySeeds(): Promise<readonly LoadedSeed[] | undefined> {
+    const { seeds } = this.#baseline
+    if (seeds === undefined || this.#fingerprint === undefined) return undefined
+    return this.#isBaseline(await this.#capture()) ? seeds : undefined
+  }
+
+  #isBaseline(current: Image): boolean {
+    return fingerprintOf(this.options.running(), current) === this.#fingerprint
   }
 
   /**
@@ -216,135 +306,110 @@ export class BrokerContent {
     return replaced
   }
 
-  async #restoreBaseline(options: ResetOptions): Promise<RestoreResult> {
-    const { snapshot, seeds, open } = this.#baseline
-    if (snapshot === undefined) throw new UndoError('TOO_MUCH_TO_KEEP', TOO_LARGE)
-    const { keepTopics } = options
-    if (keepTopics) await this.deleteDiscardedTopics()
-    const replaced = await this.#replace(snapshot, { seeds, open, keepTopics })
+  async #restoreBaseline({ keepTopics = false }: ResetOptions): Promise<RestoreResult> {
+    const replaced = await this.options.gate.closedAfter(
+      () =>
+        this.#baseline.contents(keepTopics).catch((error: unknown) => {
+          throw unchangedError('reset', error)
+        }),
+      async (contents) => {
+        if (keepTopics) await this.deleteDiscardedTopics()
+        return this.#installSeeded('reset', contents, keepTopics ? 'keep-topics' : 'replace')
+      },
+    )
     this.#discardedTopics = []
     this.#dueReset = undefined
+    return replaced
+  }
+
+  async #installSeeded(
+    operation: Replacement['operation'],
+    { image, open }: SeededImage,
+    mode: InstallMode,
+  ): Promise<RestoreResult> {
+    const replaced = await this.#replace(operation, image, mode)
+    this.#fingerprint =
+      mode === 'replace' ? fingerprintOf(this.options.running(), image) : undefined
+    this.#baseline = { ...this.#baseline, open }
+    for (const run of open) await this.#transactions().write(run)
+    if (open.length > 0) this.records.restored(groupIdsOf(image))
     return replaced
   }
 
   /**
    * Restores the state before the last reset or restore. Saves the current state in its place, so that the
    * undo can be undone.
-   * @throws UndoError
+   * @throws RestoreError
    */
   undo(): Promise<RestoreResult> {
     return this.options.gate.closedDuring(async () => {
-      if (!this.isUndoEnabled) throw new UndoError('NOTHING_TO_UNDO', UNDO_DISABLED)
-      const undo = new Undo(this.options.running(), this.options.topics())
-      const before = undo.read()
-      const isKept = await this.#prepare(undo)
-      const replaced = await this.#restoreTo(before)
-      if (isKept) undo.settle()
-      else undo.forget()
-      return { ...replaced, undo: isKept ? 'kept' : 'unneeded' }
+      if (!this.isUndoEnabled) throw new RestoreError('NOTHING_TO_UNDO', UNDO_DISABLED)
+      const saved = await this.#undo.saved().catch((cause: Error) => {
+        throw new RestoreError('NOTHING_TO_UNDO', `Nothing to undo: ${cause.message}`, { cause })
+      })
+      if (saved === undefined) throw new RestoreError('NOTHING_TO_UNDO', NO_UNDO)
+      return this.#replace('undo', saved, 'replace')
     })
   }
 
   snapshot(): Promise<BrokerSnapshot> {
-    return this.options.gate.closedDuring(() => this.#capture())
+    return this.options.gate.closedDuring(async () => toSnapshot(await this.#capture()))
   }
 
   async restore(snapshot: BrokerSnapshot): Promise<RestoreResult> {
-    return this.#replace(requireSnapshot(snapshot), { seeds: [], open: [] })
+    return this.options.gate.closedDuring(async () =>
+      this.#replace('restore', await requireSnapshot(snapshot), 'replace'),
+    )
   }
 
-  #replace(
-    snapshot: BrokerSnapshot,
-    { seeds, open, ...options }: Pick<Baseline, 'seeds' | 'open'> & ResetOptions,
+  async #replace(
+    operation: Replacement['operation'],
+    image: Image,
+    mode: InstallMode,
   ): Promise<RestoreResult> {
-    return this.options.gate.closedDuring(async () => {
-      const undo = this.isUndoEnabled ? await this.#keep() : 'unneeded'
-      const replaced = await this.#restoreTo(snapshot, options)
-      if (seeds.length === 0) {
-        for (const run of open) await this.#transactions().write(run)
-        if (open.length > 0) this.records.restored(groupIdsOf(snapshot))
-        return { ...replaced, undo }
-      }
-      await (options.keepTopics ? this.#refill(seeds) : this.#applyStartupSeeds(seeds, true))
-      this.#noteSeeds(seeds)
-      const topics = new Set(this.options.topics())
-      const groups = new Set(await groupIds(this.options.running()))
-      return {
-        topics: replaced.topics.filter((name) => !topics.has(name)),
-        groups: replaced.groups.filter((groupId) => !groups.has(groupId)),
-        undo,
-      }
+    const { running, topics, shareHistory, deliveryWatch } = this.options
+    const [topicsBefore, groupsBefore] = [topics(), await groupIds(running())]
+    const undo = await replace(this.#target(), {
+      operation,
+      image,
+      mode,
+      undo: this.isUndoEnabled ? this.#undo : undefined,
+      isBaseline: (current) => this.#isBaseline(current),
+      // A waiting fetch receives the restored records immediately.
+      beforeChange: () => deliveryWatch.evidence.clear(mode === 'replace' ? topics() : []),
     })
-  }
-
-  /** Saves the current state for {@link undo}. */
-  async #keep(): Promise<RestoreResult['undo']> {
-    const undo = new Undo(this.options.running(), this.options.topics())
-    try {
-      if (!(await this.#prepare(undo))) return 'unneeded'
-      undo.settle()
-      return 'kept'
-    } catch (error) {
-      if (!(error instanceof UndoError)) throw error
-      // Reset anyway: a full disk is a reason to reset. Delete the older undo file, so that it is not
-      // mistaken for this state.
-      undo.forget()
-      return 'impossible'
-    }
-  }
-
-  /**
-   * @returns false if the current state equals the baseline
-   * @throws UndoError
-   */
-  async #prepare(undo: Undo): Promise<boolean> {
-    undo.requireCapacity()
-    const now = await this.#capture()
-    if (isDeepStrictEqual(now, this.#baseline.snapshot)) return false
-    await undo.prepare(now)
-    return true
-  }
-
-  async #restoreTo(
-    snapshot: BrokerSnapshot,
-    { keepTopics }: ResetOptions = {},
-  ): Promise<Omit<RestoreResult, 'undo'>> {
-    const { running, serverFaults, topics, removedMembers, shareHistory } = this.options
-    const groups = () => groupIds(running())
-    const [topicsBefore, groupsBefore] = [topics(), await groups()]
-    const restorer = new SnapshotRestorer(running(), this.#admin, serverFaults, {
-      topics,
-      groups,
-      openTransactions: async () =>
-        requireResponses(await transactionListing(running()))
-          .filter(({ state }) => OPEN_STATES.has(state))
-          .map(({ transactionalId }) => transactionalId),
-      removed: (group) => removedMembers.add(group),
-      created: (copies) => this.options.cleanupHold?.adopt(running(), copies),
-    })
-    // A waiting fetch receives the restored records immediately.
-    this.options.deliveryWatch.evidence.clear(keepTopics ? [] : topics())
-    await (keepTopics ? restorer.restoreRecords(snapshot) : restorer.restore(snapshot))
-    trackRestoredTopics(running())
     shareHistory.clear()
-    this.records.restored(groupIdsOf(snapshot))
+    this.records.restored(groupIdsOf(image))
     this.options.strict?.reset()
     const topicsNow = new Set(topics())
-    const groupsNow = new Set(await groups())
+    const groupsNow = new Set(await groupIds(running()))
     return {
       topics: topicsBefore.filter((name) => !topicsNow.has(name)),
       groups: groupsBefore.filter((groupId) => !groupsNow.has(groupId)),
+      undo,
     }
   }
 
-  #loader(options?: Pick<SeedLoaderOptions, 'deferOpen' | 'firstOffset'>): SeedLoader {
+  #target(): CloneTarget {
+    const { running, topics, registry, serverFaults, removedMembers, isUsable } = this.options
+    return {
+      running: running(),
+      topics,
+      registry,
+      fenceProducer: (transactionalId) => serverFaults.fenceProducer(transactionalId),
+      onRemoved: (group) => removedMembers.add(group),
+      isServing: () => this.#hasBegun && isUsable(),
+    }
+  }
+
+  #loader(options?: Pick<SeedLoaderOptions, 'deferOpen'>): SeedLoader {
     const { running, clocks, registry } = this.options
     const nowMs = clocks.clock.now
     return new SeedLoader({ running: running(), admin: this.#admin, nowMs, registry, ...options })
   }
 
   /** @param mayCopy whether to take a snapshot, unless the data is too large */
-  async #seed(seed: ApplySeeds, mayCopy: boolean): Promise<readonly string[]> {
+  async #seed(seed: ApplySeeds, mayCopy: boolean): Promise<SeedResult> {
     const { running, clocks, topics, isInMemory } = this.options
     const nowMs = clocks.clock.now
     const existing = new Set(topics())
@@ -361,27 +426,28 @@ export class BrokerContent {
     for (const warning of warnings) running().services.logger.warn({ seed: true }, warning)
     const created = topics().filter((name) => !existing.has(name))
     const createdTopics = new Set([...this.#baseline.createdTopics, ...created])
-    const fits = isInMemory || recordBytes(running(), topics()) <= MAX_COPIED_BYTES
-    const snapshot = mayCopy && fits ? await this.#capture() : undefined
+    const fits = isInMemory || recordBytes(running(), topics()) <= MAX_BASELINE_BYTES
+    const copy = mayCopy && fits ? await toSnapshot(await this.#capture()) : undefined
+    const runs = [...open.values()]
+    this.#fingerprint = copy && fingerprintOf(running(), copy)
     this.#baseline = {
       ...this.#baseline,
-      snapshot,
-      seeds: [],
+      contents: copy ? async () => ({ image: copy, open: runs }) : tooLarge,
+      ...(copy && namesOf(copy)),
       timeMs: nowMs(),
       createdTopics,
-      open: [...open.values()],
+      open: runs,
     }
-    for (const run of open.values()) await this.#transactions().write(run)
+    for (const run of runs) await this.#transactions().write(run)
     this.records.seeded(ends)
-    return warnings
+    return { warnings, copy }
   }
 
   #transactions(): TransactionWriter {
     return new TransactionWriter(this.options.running(), this.options.clocks.clock.now)
   }
 
-  async #capture(): Promise<BrokerSnapshot> {
-    const { running, topics, cleanupHold } = this.options
-    return capture(running(), topics(), await groupIds(running()), cleanupHold)
+  #capture(): Promise<Image> {
+    return capture(this.options.running(), this.options.topics())
   }
 }

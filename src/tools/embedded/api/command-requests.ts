@@ -9,9 +9,9 @@ import type { OffsetCommitRequest } from '../../../protocol/schema/offset-commit
 import type { ProduceRequest } from '../../../protocol/schema/produce.js'
 import type { LocalBroker } from '../../diagnostics/local-broker.js'
 import type { DeliveryWatch } from '../../diagnostics/watch/delivery-watch.js'
+import { SCHEMAS_TOPIC } from '../../schema-registry/model.js'
 import type { RequestGate } from '../faults/request-gate.js'
 import { pendingCommits } from '../nodes/pending-commits.js'
-import { SCHEMAS_TOPIC } from '../snapshot/shift-offsets.js'
 
 export interface CommandRequestsOptions {
   readonly gate: RequestGate

@@ -6,9 +6,9 @@ import { groupBy } from '../../../util/group-by.js'
 import type { DeliveryWatch } from '../../diagnostics/watch/delivery-watch.js'
 import type { Reader } from '../../diagnostics/watch/fetch-watch.js'
 import type { Absence } from '../nodes/absentee.js'
-import type { PartitionEnd } from '../snapshot/test-records.js'
 import { subscriptionsOf } from './condition-waiter.js'
 import { consumedTopics, type Evidence } from './remaining-lag.js'
+import type { PartitionEnd } from './test-records.js'
 import type { Progress } from './test-warnings.js'
 
 export interface Doubt {

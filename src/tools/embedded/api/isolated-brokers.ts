@@ -23,7 +23,7 @@ export function isolatedOptions<T extends BrokerOptions>(
     ...inherited,
     port: 0,
     controlPort: 0,
-    schemaRegistry: Boolean(options.schemaRegistry),
+    ...(options.schemaRegistry && { schemaRegistry: true }),
     config: withoutPlacement(settings),
   }
 }

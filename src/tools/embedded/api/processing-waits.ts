@@ -11,7 +11,6 @@ import { SkippedRecordsError } from '../checks/errors.js'
 import { listLast } from '../checks/summaries.js'
 import type { UsageChecks } from '../checks/usage-checks.js'
 import type { RemovedMembers } from '../nodes/removed-members.js'
-import type { PartitionEnds, TestRecords } from '../snapshot/test-records.js'
 import {
   type CheckResult,
   type ConditionWaiter,
@@ -33,6 +32,7 @@ import {
   type SkippedRecords,
 } from './skipped-records.js'
 import type { TestGroup } from './test-groups.js'
+import type { PartitionEnds, TestRecords } from './test-records.js'
 import type { TestTopic } from './test-topic.js'
 import type { Progress, TestWarnings, WaitFinding } from './test-warnings.js'
 

@@ -2,8 +2,8 @@ import { partitionName } from '../../../protocol/topic-partition.js'
 import { groupBy } from '../../../util/group-by.js'
 import type { DeliveryWatch } from '../../diagnostics/watch/delivery-watch.js'
 import { listLast, MAX_LISTED } from '../checks/summaries.js'
-import type { PartitionEnd, TestRecords } from '../snapshot/test-records.js'
 import { formatOffset, subscriptionsOf } from './condition-waiter.js'
+import type { PartitionEnd, TestRecords } from './test-records.js'
 import type { Progress } from './test-warnings.js'
 
 export interface Evidence {

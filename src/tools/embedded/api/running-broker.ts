@@ -13,11 +13,11 @@ import type {
 import type { Journal, JournalEntry } from '../../diagnostics/journal-entry.js'
 import type { RecordSeed } from '../../record-io/values/record-seed.js'
 import type { Faults } from '../faults/faults.js'
+import type { BrokerSnapshot } from '../image/snapshot.js'
 import type { BrokerClock } from '../nodes/logical-clock.js'
 import type { ProfileName } from '../options/profiles.js'
 import type { Acls, Users } from '../options/security-options.js'
 import type { GroupSeed, Seed } from '../seed/seed.js'
-import type { BrokerSnapshot } from '../snapshot/snapshot.js'
 import type { ClientOptions } from './client-options.js'
 import type {
   AssignmentExpectation,

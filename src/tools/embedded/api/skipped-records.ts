@@ -7,7 +7,7 @@ import type { LocalBrokers } from '../../diagnostics/local-broker.js'
 import type { Deliveries, DeliveryWatch, Offsets } from '../../diagnostics/watch/delivery-watch.js'
 import type { WatchedPartition } from '../../diagnostics/watch/watched-connection.js'
 import type { WatchedGroup } from '../../diagnostics/watch/watched-group.js'
-import type { PartitionEnd, PartitionEnds, TestRecords } from '../snapshot/test-records.js'
+import type { PartitionEnd, PartitionEnds, TestRecords } from './test-records.js'
 
 const MAX_LISTED = 10
 

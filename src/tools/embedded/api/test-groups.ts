@@ -26,8 +26,8 @@ import { SHARE_RECORD_QUERY, type UsageChecks } from '../checks/usage-checks.js'
 import type { RemovedMembers } from '../nodes/removed-members.js'
 import { checkSeed, type GroupSeed, type Seed } from '../seed/seed.js'
 import { SeedLoader } from '../seed/seed-loader.js'
-import type { TestRecords } from '../snapshot/test-records.js'
 import type { TestedGroup, TestedShareGroup } from './running-broker.js'
+import type { TestRecords } from './test-records.js'
 import type { TestTopic } from './test-topic.js'
 
 export interface TestGroupsOptions {

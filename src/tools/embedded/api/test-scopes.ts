@@ -1,14 +1,14 @@
 import { listed } from '../../../util/format.js'
 import type { LocalBrokers } from '../../diagnostics/local-broker.js'
 import { TestWarningsError } from '../checks/errors.js'
+import type { Baseline } from '../contents/baseline.js'
 import type { AdvertisedAddress } from '../nodes/advertised-address.js'
 import type { BrokerNode } from '../nodes/broker-node.js'
 import type { Instruments } from '../nodes/instruments.js'
-import { captureQuotas, type Quotas, restoreQuotas } from '../snapshot/restore-quotas.js'
-import { groupIdsOf } from '../snapshot/snapshot.js'
-import type { PartitionEnds } from '../snapshot/test-records.js'
-import type { Baseline, BrokerContent } from './broker-content.js'
+import type { BrokerContent } from './broker-content.js'
+import { captureQuotas, type Quotas, restoreQuotas } from './restore-quotas.js'
 import type { ResetOptions, TestOptions } from './running-broker.js'
+import type { PartitionEnds } from './test-records.js'
 import type { TestReporter } from './test-reporter.js'
 import type { TestWarnings, Warnings } from './test-warnings.js'
 
@@ -152,16 +152,11 @@ export class TestScopes {
     const { records, baseline } = this.options.content
     const written = new Set(records.writtenSince(scope.ends).map(({ topic }) => topic))
     if (written.size > 0) return `the records in ${listed([...written])}`
-    const { snapshot } = baseline
-    if (keepTopics || snapshot === undefined) return undefined
-    const seededTopics = new Set(snapshot.topics.map(({ name }) => name))
+    if (keepTopics) return undefined
     for (const [key, { topic }] of records.ends()) {
-      if (!scope.ends.has(key) && !seededTopics.has(topic)) return `topic ${topic}`
+      if (!scope.ends.has(key) && !baseline.topics.has(topic)) return `topic ${topic}`
     }
-    const seededGroups = groupIdsOf(snapshot)
-    const group = this.#groupIds().find(
-      (id) => !scope.groupIds.has(id) && !seededGroups.includes(id),
-    )
+    const group = this.#groupIds().find((id) => !scope.groupIds.has(id) && !baseline.groups.has(id))
     return group === undefined ? undefined : `group ${group}`
   }
 

@@ -14,9 +14,9 @@ import {
 import { TestWarningsError } from '../checks/errors.js'
 import type { WarningScope } from '../checks/usage-checks.js'
 import type { Instruments } from '../nodes/instruments.js'
-import type { PartitionEnd, TestRecords } from '../snapshot/test-records.js'
 import { subscriptionsOf } from './condition-waiter.js'
 import type { TestGroup } from './test-groups.js'
+import type { PartitionEnd, TestRecords } from './test-records.js'
 
 /** Time in ms that a group has for the commit that follows its last output. */
 const COMMIT_GRACE_MS = 250

@@ -22,9 +22,9 @@ import type { TestScopes } from '../api/test-scopes.js'
 import type { TestTopic } from '../api/test-topic.js'
 import type { UsageChecks } from '../checks/usage-checks.js'
 import type { ClusterParts } from '../cluster/cluster-parts.js'
+import type { BrokerSnapshot } from '../image/snapshot.js'
 import type { BrokerNode } from '../nodes/broker-node.js'
 import type { LoadedSeed } from '../seed/loaded-seed.js'
-import type { BrokerSnapshot } from '../snapshot/snapshot.js'
 
 /** The controlled broker or cluster, with the internals that the control API and the console need. */
 export interface ControlContext {
@@ -37,7 +37,7 @@ export interface ControlContext {
   readonly content: {
     seed(seed: LoadedSeed): Promise<readonly string[]>
     reset(options?: ResetOptions): Promise<RestoreResult & { readonly warnings: readonly string[] }>
-    /** @throws UndoError */
+    /** @throws RestoreError */
     undo(): Promise<RestoreResult>
     restore(snapshot: BrokerSnapshot): Promise<RestoreResult>
   }

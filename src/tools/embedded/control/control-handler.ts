@@ -14,7 +14,7 @@ import { IsolationError } from '../api/isolated-brokers.js'
 import { OverlappingTestsError } from '../api/test-scopes.js'
 import { SkippedRecordsError, TestWarningsError } from '../checks/errors.js'
 import { IncompleteResultError } from '../checks/incomplete-result-error.js'
-import { UndoError } from '../snapshot/undo.js'
+import { RestoreError } from '../image/image.js'
 import type { ConsoleLoader, ControlContext } from './context.js'
 import { API_HEADER, API_VERSION, COMMAND_USER_AGENT, CONSOLE_PATH } from './endpoint.js'
 import { aclRoutes } from './routes/acls.js'
@@ -105,7 +105,7 @@ function failureOf(error: unknown): HttpError | undefined {
     return new HttpError(409, 'INCOMPLETE_RESULT', error.message)
   if (error instanceof SkippedRecordsError)
     return new HttpError(409, 'SKIPPED_RECORDS', error.message)
-  if (error instanceof UndoError) return new HttpError(409, error.code, error.message)
+  if (error instanceof RestoreError) return new HttpError(409, error.code, error.message)
   if (error instanceof TestWarningsError) return new HttpError(409, 'TEST_WARNINGS', error.message)
   if (error instanceof OverlappingTestsError)
     return new HttpError(409, 'OVERLAPPING_TESTS', error.message)

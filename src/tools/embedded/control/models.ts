@@ -39,6 +39,7 @@ export const Health = object(
     currentServers: text(
       'In a cluster, the bootstrap servers that are not stopped, paused, isolated or fenced, if there are any.',
     ),
+    schemaRegistryUrl: text('The URL of the schema registry, if it is enabled.'),
   },
 )
 
@@ -270,7 +271,7 @@ export const ResetResult = object(
     groups: list(text(), 'The removed groups.'),
     undo: oneOf(
       ['kept', 'unneeded', 'impossible'],
-      'impossible: the previous state was too large to save; unneeded: nothing was lost.',
+      'impossible: the disk had no space for the previous state; unneeded: nothing was lost.',
     ),
   },
   warningFields,

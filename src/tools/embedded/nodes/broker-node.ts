@@ -26,10 +26,10 @@ import type { FaultyDisk } from '../faults/faulty-disk.js'
 import type { CleanupHold } from '../seed/cleanup-hold.js'
 import { AdvertisedAddress } from './advertised-address.js'
 import type { MovableClocks } from './broker-clock.js'
+import { cancelRollback, protectUndoFiles } from './content-files.js'
 import { pendingCommits } from './pending-commits.js'
 import type { BrokerSecurity } from './security/broker-security.js'
 import { StartupGate } from './startup-gate.js'
-import { protectUndoFiles } from './undo-files.js'
 
 /** The listener binds both loopback addresses for this name. */
 const LOCALHOST = 'localhost'
@@ -95,6 +95,7 @@ export class BrokerNode {
   #instruments: NodeInstruments | undefined
   #startupGate: StartupGate | undefined
   #cleanupGate: CleanupGate | undefined
+  #hasRun = false
   #starting: Promise<void> | undefined
   #stopping: Promise<void> | undefined
   #killing: Promise<void> | undefined
@@ -229,8 +230,11 @@ export class BrokerNode {
       },
     })
     for (const { path, offline } of server.services.logs.directories) {
-      if (!offline) protectUndoFiles(options.disk, path, logger)
+      if (offline) continue
+      protectUndoFiles(options.disk, path, logger)
+      if (this.#hasRun) cancelRollback(options.disk, path)
     }
+    this.#hasRun = true
     // A listener on all interfaces may be behind a forwarded port, so its local address is not reliable.
     const mayFollow =
       options.followsLoopback &&

@@ -1,7 +1,8 @@
 import type { Locate, Problem } from '../../../util/key-path.js'
 import type { RecordSource } from '../../record-io/read/record-source.js'
+import type { CopiedSubject } from '../../record-io/schemas/schema-copy.js'
 import type { RecordImport } from '../../record-io/write/record-import.js'
-import type { StoredClone } from './clone/stored-clone.js'
+import type { Image } from '../image/image.js'
 import type { Seed } from './seed.js'
 import type { SeedVersions } from './subject-updates.js'
 
@@ -10,7 +11,7 @@ export interface LoadedSeed extends Seed {
   /** The records of a data file, which are parsed again when they are written. */
   readonly records?: RecordImport
   /** The records, committed offsets and schemas of a clone, whose topics and groups the seed lists. */
-  readonly clone?: StoredClone
+  readonly clone?: { readonly image: Image; readonly subjects: readonly CopiedSubject[] }
   /** The content of each topic's `file`. */
   readonly files?: ReadonlyMap<string, RecordSource>
   /** The text of each topic's template. */
@@ -28,13 +29,17 @@ export interface LoadedSeed extends Seed {
   readonly locate?: Locate
 }
 
+export type ClonedSeed = LoadedSeed & Required<Pick<LoadedSeed, 'clone'>>
+
+export const isClone = (seed: LoadedSeed): seed is ClonedSeed => seed.clone !== undefined
+
 /** Returns a problem's message, with the seed's file and line if it has a file. */
 export const locateIn = ({ locate }: LoadedSeed, problem: Problem): string =>
   locate?.(problem) ?? problem.message
 
 /** Tests whether a seed is a clone whose records need a schema registry. */
 export const hasClonedSchemas = ({ clone }: LoadedSeed): boolean =>
-  clone !== undefined && clone.description.subjects.length > 0
+  clone !== undefined && clone.subjects.length > 0
 
 /** Enables the schema registry for a clone with schemas, unless the options decide it. */
 export function withCloneRegistry<Options extends { readonly schemaRegistry?: unknown }>(

@@ -92,7 +92,7 @@ export async function readSeed(
 ): Promise<LoadedSeed> {
   if (storage.isDirectory(path)) {
     const { readClone } = await import('./clone/clone-seed.js')
-    return withFiles(await readClone(path, storage), '', storage)
+    return withFiles(readClone(path, storage), '', storage)
   }
   const directory = directoryOf(path)
   if (isCloneFile(path, storage))

@@ -19,7 +19,6 @@ import { SCHEMAS_TOPIC } from '../../schema-registry/model.js'
 import type { SchemaRegistry } from '../../schema-registry/registry.js'
 import { AppliedSubjects } from './applied-subjects.js'
 import { stricterConfigs } from './cleanup-settings.js'
-import type { CloneLoader } from './clone/clone-loader.js'
 import { DeclaredState } from './declared-state.js'
 import { type LoadedSeed, locateIn } from './loaded-seed.js'
 import { mergeConfigs, withoutMergedConfigs } from './merged-configs.js'
@@ -48,8 +47,6 @@ export interface SeedLoaderOptions {
   readonly registry?: () => Promise<SchemaRegistry>
   /** Receives the open transactions, which the caller then writes (default: the loader does). */
   readonly deferOpen?: ((run: RecordRun) => void) | undefined
-  /** For topics that a reset has emptied: the offset at which a partition's seeded records begin. */
-  readonly firstOffset?: ((topic: string, partition: number) => number) | undefined
   /** Leaves schema validation to the broker. The check in advance reads all schemas. */
   readonly skipsValidation?: boolean
   /** Writes as a producer does: a new topic has the broker's defaults, whichever partitions and times its records have. */
@@ -109,9 +106,7 @@ export class SeedLoader {
     const groups = new Set(await groupIds(running))
     const subjects = new Set(await this.#subjects(seeds))
     const names = seeds.flatMap(({ topics = {} }) => Object.keys(topics))
-    const isRefill = this.options.firstOffset !== undefined
-    const filled = new Set(names.filter((name) => !isRefill && hasHadRecords(running, name)))
-    for (const seed of seeds) await locatingErrors(this.#checkedClone(seed, filled), locator(seed))
+    const filled = new Set(names.filter((name) => hasHadRecords(running, name)))
     const tracked = seeds.filter(({ isTracked }) => isTracked)
     const tracker = tracked.length > 0 ? new SeedTracker(running, record, tracked) : undefined
     tracker?.begin({ groups, subjects })
@@ -240,7 +235,6 @@ export class SeedLoader {
   ): Promise<Problem[]> {
     const { running, nowMs, registry } = this.options
     const topics = Object.entries(seed.topics ?? {})
-    const clone = await this.#checkedClone(seed, filled)
     const unfilled = topics.filter(([name]) => !filled.has(name))
     const input = given ?? (await this.#read(seed, unfilled, false))
     const { serializer, listed, records } = input
@@ -283,20 +277,9 @@ export class SeedLoader {
       for (const [name, each] of transactional) {
         await this.#writeRuns(name, planned.get(name)!, each!, listed.get(name)!)
       }
-      await (clone?.load(filled, Object.keys(seed.groups ?? {})) ?? this.#applyGroups(seed))
+      await this.#applyGroups(seed)
     })
     return warnings
-  }
-
-  /** @throws TypeError if the seed is a clone that conflicts with the broker's data */
-  async #checkedClone(
-    { clone }: LoadedSeed,
-    filled: ReadonlySet<string>,
-  ): Promise<CloneLoader | undefined> {
-    if (clone === undefined) return undefined
-    const loader = new (await import('./clone/clone-loader.js')).CloneLoader(clone, this.options)
-    await loader.check(filled)
-    return loader
   }
 
   /** @throws TypeError if an existing topic would delete the records */
@@ -517,13 +500,9 @@ export class SeedLoader {
 
   #commits(seed: GroupSeed): readonly OffsetToCommit[] {
     const { topicsByName } = this.options.running.services.metadata
-    const { firstOffset = () => 0 } = this.options
     return commitsOf(seed.offsets, (topic) => [
       ...(topicsByName.get(topic)?.partitions.keys() ?? [0]),
-    ]).map((each) => ({
-      ...each,
-      offset: each.offset + BigInt(firstOffset(each.topic, each.partition)),
-    }))
+    ])
   }
 }
 

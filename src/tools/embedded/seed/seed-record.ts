@@ -69,24 +69,25 @@ export interface SeedHistory {
  */
 export class SeedRecord {
   /** The last applied schema digests and compatibility levels, by the digest of the subject's name. */
-  readonly subjects: Map<string, readonly string[]>
+  subjects: Map<string, readonly string[]>
   history: SeedHistory | undefined
   readonly #path: string
   readonly #disk: Disk
   #text: string
 
-  constructor({ services: { disk, logs } }: Pick<LocalBrokers, 'services'>) {
+  /** @param text the content of another record, in place of the file's */
+  constructor({ services: { disk, logs } }: Pick<LocalBrokers, 'services'>, text?: string) {
     this.#disk = disk
     this.#path = `${logs.metadataDirectory.path}/${SEED_RECORD_FILE}`
-    this.#text = disk.readFile(this.#path)?.toString() ?? ''
+    this.#text = text ?? disk.readFile(this.#path)?.toString() ?? ''
     const lines = [...this.#text.matchAll(SUBJECT_LINE)]
     this.subjects = new Map(lines.map(([, key, list]) => [key!, list!.split(',')]))
     const history = this.#text.split('\n').find((line) => line.startsWith(HISTORY_PREFIX))
     if (history !== undefined) this.history = this.#parse(history.slice(HISTORY_PREFIX.length))
   }
 
-  /** @throws DiskError */
-  save(): void {
+  /** Returns the content of the file. */
+  toText(): string {
     const lines = [...this.subjects].map(([key, list]) => `${key} ${list.join()}\n`)
     if (this.history !== undefined) {
       const json = JSON.stringify(this.history, (_, value) =>
@@ -94,7 +95,12 @@ export class SeedRecord {
       )
       lines.push(`${HISTORY_PREFIX}${json}\n`)
     }
-    const text = lines.join('')
+    return lines.join('')
+  }
+
+  /** @throws DiskError */
+  save(): void {
+    const text = this.toText()
     if (text !== this.#text) this.#disk.replaceFileSync(this.#path, Buffer.from(text))
     this.#text = text
   }

@@ -145,19 +145,36 @@ export function openHistory(record: SeedRecord, running: LocalBrokers): SeedHist
   return record.history
 }
 
-/** Updates the history after a reset, which gives the seeded records new topic ids or offsets. */
-export function trackRestoredTopics(running: LocalBrokers): void {
+/** Returns the record of the seeds from which a broker's contents came, for an image of those contents. */
+export function captureSeedRecord(running: LocalBrokers): string | undefined {
   const record = new SeedRecord(running)
-  if (record.history === undefined) return
-  for (const [name, topic] of record.history.topics) {
-    topic.id = running.services.metadata.topicsByName.get(name)?.id ?? topic.id
-    const restored = new Map(firstOffsetsOf(running, name))
-    if (topic.records === undefined) continue
-    topic.records.firstOffsets = topic.records.firstOffsets.map(([partition, offset]) => [
-      partition,
-      restored.get(partition) ?? offset,
-    ])
+  if (record.history === undefined) return undefined
+  openHistory(record, running)
+  return record.toText()
+}
+
+/**
+ * Takes over the record of an installed image, whose topics have new ids or offsets.
+ * @param text the result of {@link captureSeedRecord}
+ * @throws DiskError
+ */
+export function installSeedRecord(
+  running: LocalBrokers,
+  text: string | undefined,
+  keepsSchemas: boolean,
+): void {
+  if (text === undefined) return
+  const record = new SeedRecord(running)
+  const given = new SeedRecord(running, text)
+  const { topics, subjects, groups } = given.history!
+  for (const [name, topic] of topics) {
+    topic.id = running.services.metadata.topicsByName.get(name)?.id
+    topic.projectConfigs ??= record.history?.topics.get(name)?.projectConfigs ?? []
+    if (topic.records !== undefined) topic.records.firstOffsets = firstOffsetsOf(running, name)
   }
+  const history = openHistory(record, running)
+  record.history = { ...history, topics, groups, ...(!keepsSchemas && { subjects }) }
+  if (!keepsSchemas) record.subjects = given.subjects
   record.save()
 }
 

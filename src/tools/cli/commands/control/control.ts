@@ -148,7 +148,8 @@ function resetOutput(done: string, json: Of<typeof ResetResult>) {
   if (topics.length > 0) lines.push(`deleted topics: ${abbreviate(topics)}`)
   if (groups.length > 0) lines.push(`deleted groups: ${abbreviate(groups)}`)
   if (undo === 'kept') lines.push('run samsa reset --undo to restore the previous state')
-  if (undo === 'impossible') lines.push('the previous state was too large to keep for --undo')
+  if (undo === 'impossible')
+    lines.push('the disk had no space to keep the previous state for --undo')
   return { json, lines }
 }
 

@@ -1,4 +1,4 @@
-import { readDescription } from '../../../embedded/seed/clone/stored-clone.js'
+import { readDescription } from '../../../embedded/seed/clone/clone-seed.js'
 import { hasClonedSchemas, type LoadedSeed } from '../../../embedded/seed/loaded-seed.js'
 import { diskStorage } from '../../../embedded/seed/seed-storage.js'
 

@@ -44,11 +44,11 @@ export async function resolveStartArguments(
   const restored = environment[RESTORE_VARIABLE]
   if (restored) return restoredArguments(restored, given, environment)
   const path = parsed.has('no-project') ? undefined : (parsed.value('project') ?? findProjectFile())
-  if (path === undefined) return withoutProjectFile(await withClones(given), parsed)
+  if (path === undefined) return withoutProjectFile(await withClones(given, environment), parsed)
   if (path === '') throw new UsageError('--project must not be empty')
   if (isTestBroker(given) && !parsed.isGiven('project')) {
     const projectNote = `it ignores ${path}, like every test broker without --project`
-    return { ...(await withClones(given)), projectNote }
+    return { ...(await withClones(given, environment)), projectNote }
   }
   const { loadProjectWithDigests } = await import('../../../embedded/project/project-file.js')
   const { digests, ...whole } = await loadProjectWithDigests(path)
@@ -62,12 +62,15 @@ export async function resolveStartArguments(
   }
   const defaults = await withoutOverridden(project.options, given, environment)
   try {
-    const args = await withClones({
-      ...mergeOptions(defaults, given),
-      // `--tls` keeps the file's TLS options.
-      tls: defaults.tls || given.tls,
-      seeds: [...project.seeds, ...given.seeds],
-    })
+    const args = await withClones(
+      {
+        ...mergeOptions(defaults, given),
+        // `--tls` keeps the file's TLS options.
+        tls: defaults.tls || given.tls,
+        seeds: [...project.seeds, ...given.seeds],
+      },
+      environment,
+    )
     if (!isTestBroker(given)) warnAboutUnservedSchemas(project, args)
     return {
       ...args,
@@ -103,11 +106,16 @@ export function parseStartArguments(args: readonly string[]): StartArguments {
 }
 
 /** Like {@link toStartArguments}, and enables the schema registry for a clone with schemas. */
-async function withClones(options: CommandOptions): Promise<StartArguments> {
+async function withClones(
+  options: CommandOptions,
+  environment: Environment,
+): Promise<StartArguments> {
   const { schemaRegistry, seeds, container, port } = options
-  // In a container, the variables decide.
-  if (schemaRegistry !== undefined || container || seeds.length === 0)
-    return toStartArguments(options)
+  if (schemaRegistry !== undefined || seeds.length === 0) return toStartArguments(options)
+  if (container) {
+    const { containerRegistryPort } = await import('./container.js')
+    if (containerRegistryPort(environment) !== undefined) return toStartArguments(options)
+  }
   const { needsRegistry } = await import('./cloned-schemas.js')
   if (!seeds.some(needsRegistry)) return toStartArguments(options)
   const isPortFree = port === 0 || isTestBroker(options)

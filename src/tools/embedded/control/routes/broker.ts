@@ -42,6 +42,7 @@ export const brokerRoutes = (changeLock: Mutex): readonly Route<ControlContext>[
         nodeId,
         profile,
         ...(currentServers && { currentServers }),
+        ...(broker.schemaRegistry && { schemaRegistryUrl: broker.schemaRegistry.url }),
       }
     },
   }),

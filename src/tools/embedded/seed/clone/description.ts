@@ -1,6 +1,5 @@
 // The file clone.json. It is stored data: every later release must read each version of it.
 
-import { requireTopicName } from '../../../../metadata/topic-name.js'
 import {
   anyObject,
   flag,
@@ -80,24 +79,5 @@ export function parseDescription(content: string): CloneDescription {
       `the clone has format version ${json.version}, and this release of samsa reads up to version ${CLONE_VERSION}. Upgrade samsa`,
     )
   }
-  const description = validate(CloneDescription, json, 'the description')
-  const counts = new Map<string, number>()
-  for (const { name, partitions } of description.topics) {
-    requireTopicName(name)
-    if (counts.has(name)) throw new TypeError(`topic ${name} appears twice`)
-    if (partitions.length === 0) throw new TypeError(`topic ${name} has no partitions`)
-    counts.set(name, partitions.length)
-    for (const [index, { startOffset, endOffset, file }] of partitions.entries()) {
-      if (file === undefined ? startOffset === endOffset : startOffset < endOffset) continue
-      throw new TypeError(`the offsets of ${name}-${index} do not match its file`)
-    }
-  }
-  for (const { groupId, offsets } of description.groups) {
-    const unknown = offsets.find(({ topic, partition }) => partition >= (counts.get(topic) ?? 0))
-    if (unknown === undefined) continue
-    throw new TypeError(
-      `group ${groupId} has an offset for the missing partition ${unknown.topic}-${unknown.partition}`,
-    )
-  }
-  return description
+  return validate(CloneDescription, json, 'the description')
 }

@@ -206,7 +206,11 @@ t.test('a clone ends before an open transaction, and a snapshot omits it', async
 })
 
 t.test('a range can start and end in a gap, and a batch can exceed a read', async (t) => {
-  await using source = await startBroker({ seed: { topics: { orders: { records: numbered(1) } } } })
+  const sourceDirectory = temporaryDirectory(t)
+  await using source = await startBroker({
+    directory: sourceDirectory,
+    seed: { topics: { orders: { records: numbered(1) } } },
+  })
   const snapshot = await source.snapshot()
   const values = { 10: 'a', 20: 'b'.repeat(2_500_000), 21: 'c', 30: 'd' }
   const slices = Object.entries(values).map(([offset, value]) =>
@@ -235,8 +239,10 @@ t.test('a range can start and end in a gap, and a batch can exceed a read', asyn
   await clone(t, source, '--topics', 'orders', '--max-rate', '10MB')
   t.ok(systemClock.monotonicMs() - startMs >= 240, 'the rate limit delays the copy')
 
-  slices[0]![slices[0]!.length - 2] = 0
-  await source.restore({ ...snapshot, topics: [{ ...snapshot.topics[0]!, partitions }] } as never)
+  const segment = join(sourceDirectory, 'orders-0/00000000000000000000.log')
+  const damaged = readFileSync(segment)
+  damaged[slices[0]!.length - 2] = 0
+  writeFileSync(segment, damaged, { flag: 'r+' })
   await t.rejects(
     clone(t, source, '--topics', 'orders'),
     /offset 10 of orders-0 does not match its CRC/,
@@ -306,8 +312,9 @@ t.test('schemas keep their ids, versions, references and levels', async (t) => {
       t.strictSame(await describe(copy.schemaRegistry!.url, subject), await describe(url, subject))
     const taken = { schemas: { mine: { versions: [{ schema: '"int"', id: 3 }] } } }
     await using other = await startBroker({ seed: taken })
+    await other.createTopic('own')
     await t.rejects(other.seed(directory), /needs the schema id 3, .* another schema of mine/)
-    t.strictSame(other.topics(), ['_schemas'])
+    t.strictSame(other.topics(), ['_schemas', 'own'])
   }
 })
 
@@ -416,13 +423,16 @@ t.test('a broker with other records refuses a clone', async (t) => {
     directory,
     seed: { topics: { 'shop.orders': { partitions: 2, records } } },
   })
+  await running.topic('shop.orders').produce('own')
   const message = /topic shop.orders has had other records/
   await t.rejects(running.seed(STORED), message)
   t.strictSame(running.topics(), ['shop.orders'])
   await running.close()
   await t.rejects(startBroker({ directory, seed: STORED }), message)
-  await using narrow = await startBroker({ seed: { topics: { 'shop.orders': { partitions: 1 } } } })
-  await t.rejects(narrow.seed(STORED), /partition count of 1 instead of 2/)
+  await using narrow = await startBroker()
+  await narrow.createTopic('shop.orders', { partitions: 1 })
+  await narrow.seed(STORED)
+  await checkStored(t, narrow)
 })
 
 t.test('an incomplete or damaged clone is refused before the broker changes', async (t) => {
@@ -441,7 +451,10 @@ t.test('an incomplete or damaged clone is refused before the broker changes', as
     ],
     [/format version 2, .* Upgrade samsa/, edit('"version": 1', '"version": 2')],
     [/damaged: clone.json: .*name/, edit(`"${LOG}"`, `"../${LOG}"`)],
-    [/offsets in shop.orders-0.log do not match/, edit('"endOffset": 8', '"endOffset": 9')],
+    [
+      /shop.orders-0 are damaged: they end at offset 8, not 9/,
+      edit('"endOffset": 8', '"endOffset": 9'),
+    ],
     [/missing partition shop.orders-5/, edit('"partition": 0', '"partition": 5')],
   ]
   for (const [message, damage] of damages) {

@@ -69,8 +69,8 @@ for (const [name, start] of Object.entries(STARTS)) {
   t.test(`${name}: a reset restores the seed, without the data of earlier runs`, async (t) => {
     const broker = await startAgain(t, start)
     t.equal(await run(broker, 'consume', 'orders', '--exit'), 'seeded,mine')
-    const { snapshot } = Reflect.get(broker, 'content').baseline
-    t.strictSame(snapshot.topics, [], 'the start has copied no records')
+    const { topics } = Reflect.get(broker, 'content').baseline
+    t.strictSame([...topics], [], 'the start has copied no records')
     for (const round of ['first', 'second']) {
       await broker.reset()
       t.equal(await run(broker, 'consume', 'orders', '--exit'), 'seeded', round)

@@ -4,7 +4,6 @@ import { ErrorCode } from '../../../../../src/protocol/errors.js'
 import { buildBatch } from '../../../../../src/protocol/records/index.js'
 import { assertMatch } from '../../../../support/assert-match.js'
 import { type Body, Fixture, type FixtureClient } from '../../../../support/broker-fixture.js'
-import { ControlFixture } from '../../../../support/harness/control/control-fixture.js'
 import { subscription } from '../../../../support/requests/consumer-requests.js'
 import { temporaryDirectory } from '../../../../support/teardown.js'
 import { until } from '../../../../support/until.js'
@@ -364,26 +363,4 @@ t.test('a reset and its undo can be undone, also after a restart', async (t) => 
   t.strictSame(third.broker.topics(), ['since'])
   await third.broker.undoReset()
   t.strictSame(await values(third), ['value'])
-})
-
-t.test('data too large to save is still reset, but never lost by an undo', async (t) => {
-  const control = await ControlFixture.start(t, { memoryBytes: 16 * 1024 * 1024 })
-  const fill = () => {
-    const records = Array.from({ length: 30 }, () => ({ value: 'x'.repeat(100_000) }))
-    return control.broker.seed({ topics: { large: { records } } })
-  }
-  const { broker } = control
-  await control.fixture.createTopic('small')
-  assertMatch(t, await control.post('/reset'), { topics: ['small'], undo: 'kept' })
-  await fill()
-  t.match(await control.request('POST', '/reset/undo'), {
-    status: 409,
-    body: { error: { code: 'TOO_MUCH_TO_KEEP' } },
-  })
-  t.equal(await broker.topic('large').count(), 30)
-  t.match(await control.post('/reset'), { undo: 'impossible' })
-  t.match(await control.request('POST', '/reset/undo'), {
-    status: 409,
-    body: { error: { code: 'NOTHING_TO_UNDO' } },
-  })
 })

@@ -128,6 +128,9 @@ public final class Samsa
     if (seed.trySend(control)) return;
     seed.upload(control.url(), control.token());
     uploaded.add(seed);
+    if (schemaRegistryUrl != null || !seed.isClone()) return;
+    // A clone with schemas enables the registry.
+    schemaRegistryUrl = (String) control.call("GET", "/health", null).get("schemaRegistryUrl");
   }
 
   private boolean isAdded(Seed seed) {
@@ -343,7 +346,7 @@ public final class Samsa
         "An isolated broker starts with its test. Use it in @BeforeEach or later, or call start()");
   }
 
-  /** Returns the schema registry URL, or null without the option {@code "--schema-registry=0"}. */
+  /** Returns the schema registry URL, or null without {@code "--schema-registry=0"} or a clone with schemas. */
   public String schemaRegistryUrl() {
     ensureStarted();
     return schemaRegistryUrl;

@@ -39,6 +39,10 @@ record Seed(String content, String mediaType, String topic, Path file) {
     }
   }
 
+  boolean isClone() {
+    return file != null && Files.isDirectory(file);
+  }
+
   boolean hasSameText(Seed other) {
     return equals(new Seed(other.content, other.mediaType, other.topic, file));
   }

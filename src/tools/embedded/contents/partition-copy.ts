@@ -1,4 +1,4 @@
-// Writes batches to a log at their own offsets. Snapshots and clones both load their records this way.
+// Writes an image's batches to the logs at their own offsets.
 
 import {
   baseOffset,
@@ -12,6 +12,7 @@ import {
 import { MAX_RELATIVE_OFFSET } from '../../../storage/index/offset-index.js'
 import { completed } from '../../../util/completed.js'
 import type { LocalBrokers } from '../../diagnostics/local-broker.js'
+import type { Image, ImagePartition } from '../image/image.js'
 
 /** Replicas catch up within milliseconds, unless too few of them are available. */
 const REPLICATION_TIMEOUT_MS = 5000
@@ -22,20 +23,15 @@ const REPLICATION_TIMEOUT_MS = 5000
  */
 const PRODUCER_ID_SHIFT = 10 ** 15
 
-export interface PartitionCopy {
+interface PartitionCopy extends ImagePartition {
   readonly topic: string
-  readonly partition: number
-  readonly logStartOffset: number
-  readonly endOffset: number
-  /** Buffers of whole batches, which the log takes over. */
-  readonly slices: Iterable<Buffer> | AsyncIterable<Buffer>
 }
 
 /** Appends the batches to existing topics, and waits until they are committed. @throws KafkaError */
-export async function loadPartitions(
-  running: LocalBrokers,
-  copies: readonly PartitionCopy[],
-): Promise<void> {
+export async function writeRecords(running: LocalBrokers, { topics }: Image): Promise<void> {
+  const copies = topics.flatMap(({ name, partitions }) =>
+    partitions.map((each) => ({ ...each, topic: name })),
+  )
   for (const copy of copies) await append(running, copy)
   await Promise.all(copies.map((copy) => commit(running, copy)))
 }
@@ -45,8 +41,10 @@ async function append(running: LocalBrokers, copy: PartitionCopy): Promise<void>
   const partition = running.partition(copy.topic, copy.partition)
   const { log } = partition
   let isEmpty = true
-  for await (const batches of copy.slices) {
+  for await (const slice of copy.slices) {
     isEmpty = false
+    // The log takes over the buffers that it receives.
+    const batches = Buffer.from(slice)
     for (const at of batchesOf(batches)) {
       setPartitionLeaderEpoch(batches, at, partition.leaderEpoch)
       shiftProducerId(batches, at)

@@ -1,6 +1,6 @@
 import type { LocalBrokers } from '../../diagnostics/local-broker.js'
 import type { WatchedPartition } from '../../diagnostics/watch/watched-connection.js'
-import { SCHEMAS_TOPIC } from './shift-offsets.js'
+import { SCHEMAS_TOPIC } from '../../schema-registry/model.js'
 
 export interface PartitionEnd extends WatchedPartition {
   readonly logStartOffset: number

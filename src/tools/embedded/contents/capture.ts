@@ -1,0 +1,195 @@
+import { RecordState } from '../../../broker/share/run-list.js'
+import { pause } from '../../../env/time/clock.js'
+import { ConfigResourceType } from '../../../metadata/config/resource.js'
+import type { MetadataImage } from '../../../metadata/image.js'
+import {
+  batchesOf,
+  batchSize,
+  buildBatch,
+  isControl,
+  isTransactional,
+  lastOffset,
+  nextOffset,
+  producerId,
+} from '../../../protocol/records/index.js'
+import { type Log, readIfRetained } from '../../../storage/log/log.js'
+import { committedOffsets, groupIds } from '../../admin/inspect/groups.js'
+import { transactionListing } from '../../admin/inspect/transactions.js'
+import { sharedPartitions } from '../../diagnostics/inspect/share-deliveries.js'
+import type { LocalBrokers } from '../../diagnostics/local-broker.js'
+import type {
+  Image,
+  ImageGroup,
+  ImagePartition,
+  ImageSharedPartition,
+  ImageShareGroup,
+  ImageTopic,
+  ResourceConfigs,
+} from '../image/image.js'
+import { cleanupSettings } from '../seed/cleanup-settings.js'
+import { captureSeedRecord } from '../seed/seed-tracker.js'
+
+/** The states that an image stores in place of the transient ones. */
+const SETTLED_STATES: Readonly<Partial<Record<RecordState, RecordState>>> = {
+  [RecordState.ACQUIRED]: RecordState.AVAILABLE,
+  [RecordState.ARCHIVING]: RecordState.ARCHIVED,
+}
+
+const SLICE_BYTES = 1024 * 1024
+/** Markers are written within milliseconds, unless a partition is unavailable. */
+const MAX_MARKER_WAIT_MS = 5000
+const MARKER_POLL_MS = 2
+
+/** Returns the size of the topics' logs on the first broker. */
+export function recordBytes({ services }: LocalBrokers, topics: readonly string[]): number {
+  const names = new Set(topics)
+  let bytes = 0
+  for (const log of services.logs.logs())
+    if (names.has(log.topic) && !log.offline) bytes += log.size
+  return bytes
+}
+
+/** Describes a broker's contents. The slices read its logs, so copy them before these change. */
+export async function capture(running: LocalBrokers, names: readonly string[]): Promise<Image> {
+  await waitForCommitMarkers(running)
+  const topics: ImageTopic[] = []
+  for (const name of names) topics.push(await captureTopic(running, name))
+  const groups: ImageGroup[] = []
+  const shareGroups: ImageShareGroup[] = []
+  for (const groupId of await groupIds(running)) {
+    // The offsets of a deleted topic remain until their tombstones are committed.
+    const offsets = (await committedOffsets(running, groupId))
+      .filter(({ topic }) => running.services.metadata.topicsByName.has(topic))
+      .map(({ topic, partition, offset, metadata }) => ({ topic, partition, offset, metadata }))
+    if (offsets.length > 0) groups.push({ groupId, offsets })
+    else {
+      const partitions = await captureShares(running, groupId)
+      if (partitions.length > 0) shareGroups.push({ groupId, partitions })
+    }
+  }
+  const configs = resourceConfigs(running.services.metadata)
+  return { topics, groups, shareGroups, configs, seedRecord: captureSeedRecord(running) }
+}
+
+/** A commit is acknowledged before its markers are written. Until then, the logs show an open transaction. */
+async function waitForCommitMarkers(running: LocalBrokers): Promise<void> {
+  for (let waitedMs = 0; waitedMs < MAX_MARKER_WAIT_MS; waitedMs += MARKER_POLL_MS) {
+    const { items } = await transactionListing(running)
+    if (items.every(({ state }) => state !== 'PrepareCommit')) return
+    await pause(running.services.clocks.pacing, MARKER_POLL_MS)
+  }
+}
+
+/** Acquired records are captured as available, as if their members had left. */
+async function captureShares(
+  running: LocalBrokers,
+  groupId: string,
+): Promise<readonly ImageSharedPartition[]> {
+  const partitions = await sharedPartitions(running, { groupId, members: [] })
+  return partitions
+    .filter(({ hasStarted }) => hasStarted)
+    .map(({ topic, partition, progress }) => {
+      const batches = [...progress].map(({ firstOffset, lastOffset, state, deliveryCount }) => {
+        const deliveryState = SETTLED_STATES[state] ?? state
+        return { firstOffset, lastOffset, deliveryState, deliveryCount }
+      })
+      return { topic, partition, startOffset: progress.startOffset, batches }
+    })
+}
+
+export async function captureTopic(running: LocalBrokers, name: string): Promise<ImageTopic> {
+  const { services } = running
+  const topic = services.metadata.topicsByName.get(name)!
+  const partitions: ImagePartition[] = []
+  for (let partition = 0; partition < topic.partitions.size; partition++) {
+    const log = running.log(name, partition)
+    if (log === undefined) continue
+    const captured = await capturePartition(log)
+    if (captured.endOffset > 0) partitions.push(captured)
+  }
+  const configs = new Map(services.metadata.configs(ConfigResourceType.TOPIC, name))
+  const { replicas, removingReplicas } = topic.partitions.get(0)!
+  return {
+    name,
+    partitionCount: topic.partitions.size,
+    replicationFactor: replicas.length - removingReplicas.length,
+    configs,
+    keptUnder: partitions.length > 0 ? [cleanupSettings(services, configs)] : [],
+    partitions,
+  }
+}
+
+/** Omits the records of open transactions, which could never complete in a copy. */
+async function capturePartition(log: Log): Promise<ImagePartition> {
+  const { partition, logStartOffset, lastStableOffset, logEndOffset } = log
+  const lastMarkers = new Map<number, number>()
+  for await (const batch of readBatches(log, lastStableOffset, logEndOffset)) {
+    if (isControl(batch, 0)) lastMarkers.set(producerId(batch, 0), lastOffset(batch, 0))
+  }
+  async function* completedBatches(): AsyncGenerator<Buffer> {
+    for await (const batch of readBatches(log, lastStableOffset, logEndOffset)) {
+      const lastMarker = lastMarkers.get(producerId(batch, 0)) ?? -1
+      if (!isTransactional(batch, 0) || lastOffset(batch, 0) <= lastMarker) yield batch
+    }
+  }
+  let endOffset = lastStableOffset
+  for await (const batch of completedBatches()) endOffset = nextOffset(batch, 0)
+  async function* slices(): AsyncGenerator<Buffer> {
+    let next = logStartOffset
+    for (const part of [readSlices(log, logStartOffset, lastStableOffset), completedBatches()]) {
+      for await (const slice of part) {
+        for (const at of batchesOf(slice)) next = nextOffset(slice, at)
+        yield slice
+      }
+    }
+    // As after compaction, an empty batch keeps the end offset.
+    if (next < endOffset)
+      yield buildBatch({ baseOffset: endOffset - 1, records: [], timestamp: -1 })
+  }
+  return { partition, logStartOffset, endOffset, slices: { [Symbol.asyncIterator]: slices } }
+}
+
+async function* readBatches(log: Log, from: number, until: number): AsyncGenerator<Buffer> {
+  for await (const slice of readSlices(log, from, until)) {
+    for (const at of batchesOf(slice)) yield slice.subarray(at, at + batchSize(slice, at))
+  }
+}
+
+/** Skips the records that retention deletes meanwhile. */
+async function* readSlices(log: Log, from: number, until: number): AsyncGenerator<Buffer> {
+  let offset = from
+  while (offset < until) {
+    const slice = await readIfRetained(log, offset, () =>
+      log.read(offset, SLICE_BYTES, until, true),
+    )
+    if (slice === undefined) {
+      offset = log.logStartOffset
+      continue
+    }
+    let end = 0
+    for (const at of batchesOf(slice.records)) {
+      end = at + batchSize(slice.records, at)
+      offset = nextOffset(slice.records, at)
+    }
+    const whole = Buffer.from(slice.records.subarray(0, end))
+    slice.release()
+    if (end === 0) return
+    yield whole
+  }
+}
+
+const RESOURCES = [
+  ConfigResourceType.BROKER,
+  ConfigResourceType.GROUP,
+  ConfigResourceType.CLIENT_METRICS,
+]
+
+/** Returns the dynamic configs of all resources except topics. */
+export function resourceConfigs(metadata: MetadataImage): ResourceConfigs[] {
+  return RESOURCES.flatMap((type) =>
+    metadata
+      .configuredResources(type)
+      .map((name) => ({ type, name, configs: new Map(metadata.configs(type, name)) }))
+      .filter(({ configs }) => configs.size > 0),
+  )
+}

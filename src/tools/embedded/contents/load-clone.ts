@@ -1,0 +1,117 @@
+// Decides which parts of a clone a broker needs and can take, and installs them.
+
+import { ConfigResourceType } from '../../../metadata/config/resource.js'
+import { groupIds } from '../../admin/inspect/groups.js'
+import type { LocalBrokers } from '../../diagnostics/local-broker.js'
+import { missingVersions, registerCopies } from '../../record-io/schemas/schema-copy.js'
+import type { SchemaRegistry } from '../../schema-registry/registry.js'
+import type { Image } from '../image/image.js'
+import { FOREVER } from '../seed/clone/clone-seed.js'
+import { clusterDirectoryOf, protectDirectory } from '../seed/data-protection.js'
+import { DeclaredState } from '../seed/declared-state.js'
+import { type ClonedSeed, locateIn } from '../seed/loaded-seed.js'
+import { SeedRecord } from '../seed/seed-record.js'
+import { hasHadRecords, openHistory, SeedTracker } from '../seed/seed-tracker.js'
+import { activeGroups } from './group-state.js'
+import { type InstallTarget, install } from './install.js'
+
+const OWN_BROKER =
+  'Load the clone into a new broker: start it with the clone as its seed, and with --memory or an empty data directory'
+
+export interface CloneTarget extends InstallTarget {
+  registry(): Promise<SchemaRegistry>
+}
+
+/** Loads the topics and groups that no earlier start has loaded, and records that. @throws TypeError */
+export async function loadStartupClone(target: CloneTarget, seed: ClonedSeed): Promise<void> {
+  const { running } = target
+  const { image } = seed.clone
+  await running.waitForGroupsLoaded()
+  const existing = new Set(await groupIds(running))
+  const record = new SeedRecord(running)
+  const loaded = loadedTopics(running, record, seed)
+  const topics = image.topics.filter(({ name }) => !loaded.has(name))
+  const groups = image.groups.map(({ groupId, offsets }) => ({
+    groupId,
+    // A group keeps its progress in the loaded topics.
+    offsets: offsets.filter(({ topic }) => !existing.has(groupId) || !loaded.has(topic)),
+  }))
+  const tracker = new SeedTracker(running, record, [seed])
+  await load(target, seed, { ...image, topics, groups }, () =>
+    tracker.begin({ groups: existing, subjects: new Set() }),
+  )
+  tracker.finish(seed, [], running.services.clocks.logical.now())
+}
+
+/** Adds a clone to a running broker. @throws TypeError */
+export function addClone(target: CloneTarget, seed: ClonedSeed): Promise<void> {
+  return load(target, seed, seed.clone.image, () => {})
+}
+
+/** Returns the topics into which the broker has loaded this clone. */
+function loadedTopics(running: LocalBrokers, record: SeedRecord, seed: ClonedSeed): Set<string> {
+  const { metadata } = running.services
+  const history = openHistory(record, running)
+  const loaded = new Set<string>()
+  for (const [name, { digest }] of new DeclaredState([seed]).topics) {
+    if (!hasHadRecords(running, name)) continue
+    const seeded = history.topics.get(name)
+    const { records } = seeded ?? {}
+    if (seeded !== undefined && records?.digest === digest && records?.isComplete !== false)
+      loaded.add(name)
+    // The library of release 0.10.0 recorded nothing but the configs of a clone.
+    const isOlder = history.olderTopicIds.includes(metadata.topicsByName.get(name)!.id)
+    const lag = metadata.configs(ConfigResourceType.TOPIC, name).get('min.compaction.lag.ms')
+    if (seeded === undefined && isOlder && lag === FOREVER) loaded.add(name)
+  }
+  return loaded
+}
+
+/** Returns the reason why the broker cannot keep the offsets or schema ids of these parts of a clone. */
+export async function findConflict(
+  { running, registry }: CloneTarget,
+  { clone }: ClonedSeed,
+  { topics, groups }: Image = clone.image,
+): Promise<string | undefined> {
+  const filled = topics.find(({ name }) => hasHadRecords(running, name))
+  if (filled !== undefined)
+    return `topic ${filled.name} has had other records, so the clone cannot keep its offsets`
+  const positioned = groups.filter(({ offsets }) => offsets.length > 0)
+  const existing = new Set(await groupIds(running))
+  const groupsToSet = positioned.map(({ groupId }) => groupId).filter((id) => existing.has(id))
+  const [active] = await activeGroups(running, groupsToSet)
+  if (active !== undefined)
+    return `group ${active} has members, so the clone cannot set its offsets`
+  try {
+    if (clone.subjects.length > 0) await missingVersions(await registry(), clone.subjects)
+    return undefined
+  } catch (error) {
+    if (error instanceof TypeError) return error.message
+    throw error
+  }
+}
+
+async function load(
+  target: CloneTarget,
+  seed: ClonedSeed,
+  image: Image,
+  beforeChange: () => void,
+): Promise<void> {
+  const { subjects } = seed.clone
+  const conflict = await findConflict(target, seed, image)
+  if (conflict !== undefined)
+    throw new TypeError(locateIn(seed, { message: `${conflict}. ${OWN_BROKER}` }))
+  await install(target, image, 'add', async () => {
+    beforeChange()
+    protectCopy(target.running)
+    if (subjects.length > 0) await registerCopies(await target.registry(), subjects)
+  })
+}
+
+/** Like the clone itself, its copy is only for its owner, and git ignores it. */
+function protectCopy({ services, isLocalOnly }: LocalBrokers): void {
+  if (services.disk.isMemoryStore) return
+  for (const directory of services.config.current.logDirs) {
+    protectDirectory(isLocalOnly ? directory : clusterDirectoryOf(directory), true)
+  }
+}
