@@ -184,7 +184,8 @@ A single node derives its controller listener and voters, and uses a replication
 [Clusters](../guides/operations/clusters.md) describes the settings for multiple nodes. samsa warns about unknown names and suggests a
 correction. It fails to start if the configuration requires an unsupported feature.
 
-Without a properties file, \`samsa start\` stores its data in \`./samsa-data\` instead of the default \`log.dir\`.
+Without a properties file, \`samsa start\` stores its data in \`./samsa-data\` instead of the default \`log.dir\`. Except with such a file and in
+the image, [records and committed offsets do not expire](project-file.md#starts-that-delete-records) by default.
 
 \`npm run settings\` generates this page from the code.
 `

@@ -1,4 +1,4 @@
-import { startBroker } from '../../src/index.js'
+import { startWithKafkaDefaults } from './kafka-defaults.js'
 import { watchProblems } from './problems.js'
 import type { Teardown } from './teardown.js'
 
@@ -20,9 +20,8 @@ export async function bootstrapFor(
 ) {
   const other = process.env.SAMSA_TEST_BOOTSTRAP
   if (other) return other
-  const broker = await startBroker({
+  const broker = await startWithKafkaDefaults({
     ...(deliberate && { controlPort: 0 }),
-    profile: 'kafka',
     config: { ...QUICK, ...WITHOUT_RETENTION, ...config },
   })
   const stopWatching = deliberate && watchProblems(broker, deliberate)

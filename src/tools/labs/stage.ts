@@ -13,6 +13,7 @@ import { ClusterClient } from '../cluster-client/cluster-client.js'
 import { loadConsole } from '../console/load-console.js'
 import type { Journal } from '../diagnostics/journal-entry.js'
 import { EmbeddedCluster } from '../embedded/embedded-cluster.js'
+import { KAFKA_EXPIRATION } from '../embedded/options/expiration.js'
 import type { ClusterOptions } from '../embedded/options/start-options.js'
 import { Producer, type ProducerOptions, type SendResult } from './client/producer.js'
 import { type Override, Overrides } from './overrides.js'
@@ -20,6 +21,8 @@ import { type Override, Overrides } from './overrides.js'
 const POLL_MS = 10
 const TIMEOUT_MS = 60_000
 const CONFIG = {
+  // A lab shows the behaviour of Apache Kafka.
+  ...KAFKA_EXPIRATION,
   // Kafka's defaults, so that a busy machine or a slow network causes no failover.
   'broker.session.timeout.ms': '9000',
   'replica.lag.time.max.ms': '30000',

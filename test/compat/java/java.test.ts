@@ -2,8 +2,8 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import t from 'tap'
-import { startBroker } from '../../../src/index.js'
 import { installApacheKafka } from '../../support/apache-kafka/apache-kafka.js'
+import { startWithKafkaDefaults } from '../../support/kafka-defaults.js'
 import { watchProblems } from '../../support/problems.js'
 import { readGolden } from './golden.js'
 import { scenarios } from './scenarios.js'
@@ -19,8 +19,7 @@ const DELIBERATE_PROBLEMS = [
 async function runScenario(scenario: (s: Session) => Promise<void>) {
   const dataDirectory = await mkdtemp(join(tmpdir(), 'samsa-tools-'))
   const config = { 'group.initial.rebalance.delay.ms': '0' }
-  const broker = await startBroker({
-    profile: 'kafka',
+  const broker = await startWithKafkaDefaults({
     directory: dataDirectory,
     config,
     controlPort: 0,

@@ -57,7 +57,7 @@ t.test('only a stricter clean-up needs a confirmation', async (t) => {
   await change('retention.ms')
   await field(page, 'Value').fill('-1')
   await click(page, 'Set')
-  await page.getByRole('row', { name: /^retention.ms -1/ }).waitFor()
+  await page.getByRole('row', { name: /^retention.ms -1 .*topic override/ }).waitFor()
   await change('retention.ms')
   await field(page, 'Value').fill('3600000 ')
   await click(page, 'Set')

@@ -1,5 +1,6 @@
 import t from 'tap'
 import { startBroker } from '../../../src/index.js'
+import { KAFKA_EXPIRATION } from '../../../src/tools/embedded/options/expiration.js'
 import { closeBrowser, openPage } from './browser.js'
 
 t.teardown(closeBrowser)
@@ -9,6 +10,7 @@ t.test('navigates from a log directory to a single byte', async (t) => {
   const configs = { 'segment.bytes': 1048576 }
   const broker = await startBroker({
     controlPort: 0,
+    config: KAFKA_EXPIRATION,
     seed: { topics: { orders: { configs, records } } },
   })
   t.teardown(() => broker.close())

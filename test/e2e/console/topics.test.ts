@@ -4,6 +4,7 @@ import { Kafka } from 'kafkajs'
 import type { Page } from 'playwright-core'
 import t from 'tap'
 import { type RunningBroker, type Seed, startBroker } from '../../../src/index.js'
+import { KAFKA_EXPIRATION } from '../../../src/tools/embedded/options/expiration.js'
 import { assertMatch } from '../../support/assert-match.js'
 import { run } from '../../support/run.js'
 import type { Teardown } from '../../support/teardown.js'
@@ -145,7 +146,8 @@ t.test('exports and imports messages, and changes a topic config', async (t) => 
 })
 
 t.test('an import checks the whole file first, and refuses expired records', async (t) => {
-  const broker = await startBroker({ controlPort: 0, seed: { topics: { to: {} } } })
+  const seed = { topics: { to: {} } }
+  const broker = await startBroker({ controlPort: 0, config: KAFKA_EXPIRATION, seed })
   t.teardown(() => broker.close())
   const page = await openPage(t, broker.controlUrl!, 'topics/to')
   const dialog = page.getByRole('dialog')

@@ -1,5 +1,6 @@
 import t from 'tap'
 import { startBroker, startCluster } from '../../../src/index.js'
+import { KAFKA_EXPIRATION } from '../../../src/tools/embedded/options/expiration.js'
 import { setConfig } from '../../support/set-config.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { warningLog } from '../../support/warning-log.js'
@@ -43,7 +44,7 @@ t.test('static settings cause warnings, and do not prevent dynamic changes', asy
     'log.remote.copy.lag.ms': '604800001',
     'max.connections.per.ip.overrides': ',127.0.0.1:100',
   }
-  await using broker = await startBroker({ config, logger })
+  await using broker = await startBroker({ config: { ...KAFKA_EXPIRATION, ...config }, logger })
   t.equal(await setConfig(broker, BROKER, 'message.max.bytes', '5000'), 'NONE')
   t.equal(tolerated(warnings).length, 3)
   for (const name of Object.keys(config)) t.ok(tolerated(warnings).join().includes(name), name)
@@ -55,7 +56,7 @@ t.test('a snapshot restores a broker config that a client cannot set', async (t)
   await using unlimited = await startBroker({ config: { 'log.retention.ms': '-1' }, logger })
   t.equal(await setConfig(unlimited, BROKER, name, '604800001'), 'NONE')
   t.strictSame(tolerated(warnings), [])
-  await using broker = await startBroker({ logger })
+  await using broker = await startBroker({ config: KAFKA_EXPIRATION, logger })
   t.equal(await setConfig(broker, BROKER, name, '604800001'), 'INVALID_REQUEST')
   await broker.restore(await unlimited.snapshot())
   t.match(tolerated(warnings).join(), /must not exceed log.local.retention.ms/)

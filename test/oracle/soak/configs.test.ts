@@ -1,7 +1,7 @@
 import t, { type Test } from 'tap'
 import { silentLogger } from '../../../src/env/logger.js'
-import { startBroker } from '../../../src/index.js'
 import { missingForApacheKafka } from '../../support/apache-kafka/apache-kafka.js'
+import { startWithKafkaDefaults } from '../../support/kafka-defaults.js'
 import { createTopic } from '../../support/requests/fixtures.js'
 import { Session } from '../../support/requests/session.js'
 import { splitAddress } from '../../support/wire-client.js'
@@ -55,7 +55,7 @@ async function compare(
 }
 
 t.test('generated config changes have the same results as in Apache Kafka', { skip }, async (t) => {
-  await using broker = await startBroker({ profile: 'kafka', logger: silentLogger })
+  await using broker = await startWithKafkaDefaults({ logger: silentLogger })
   await withApacheKafka({ 'controller.quorum.append.linger.ms': '0' }, async (address) => {
     const kafka = await connect(t, address)
     const samsa = await connect(t, broker.bootstrapServers)

@@ -27,12 +27,12 @@ const CONFIG = { 'group.initial.rebalance.delay.ms': '0' }
 /** Runs a script against an in-process, in-memory samsa. */
 export const samsa: ScriptRunner = async (script) => {
   // Import lazily, so that the other brokers can be used while samsa is broken.
-  const { startBroker } = await import('../../../src/index.js')
+  const { startWithKafkaDefaults } = await import('../../support/kafka-defaults.js')
   const controller = script.isForController ? await withController() : undefined
   const config = { ...CONFIG, ...script.config, ...controller?.config }
   const directory = script.formattedFor && (await mkdtemp(join(tmpdir(), 'oracle-')))
   if (directory) await format(directory, script.formattedFor)
-  const broker = await startBroker({ profile: 'kafka', config, ...(directory && { directory }) })
+  const broker = await startWithKafkaDefaults({ config, ...(directory && { directory }) })
   try {
     return await runScript(script, controller?.address ?? broker.bootstrapServers)
   } finally {

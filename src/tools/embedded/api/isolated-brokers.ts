@@ -1,4 +1,5 @@
 import { parseAddress } from '../../../env/net/address-text.js'
+import { KAFKA_EXPIRATION } from '../options/expiration.js'
 import { withoutPlacement } from '../options/placement.js'
 import type { BrokerOptions } from '../options/start-options.js'
 import type { RunningBrokers } from './running-broker.js'
@@ -13,12 +14,19 @@ const MAX_PORT_ATTEMPTS = 20
 /** An isolated broker cannot be started. */
 export class IsolationError extends Error {}
 
-/** Returns the options of an in-memory copy on free ports. Its seeds are copied after the start. */
+/**
+ * Returns the options of an in-memory copy on free ports. Its seeds are copied after the start.
+ * @param properties the complete configuration of a command's node, to which the copy adds no defaults
+ */
 export function isolatedOptions<T extends BrokerOptions>(
   options: T,
-  settings: Iterable<readonly [string, string]> = Object.entries(options.config ?? {}),
+  properties?: ReadonlyMap<string, string>,
 ) {
   const { directory, seed, onFailure, ...inherited } = options
+  const settings =
+    properties === undefined
+      ? Object.entries(options.config ?? {})
+      : [...Object.entries(KAFKA_EXPIRATION), ...properties]
   return {
     ...inherited,
     port: 0,

@@ -1,6 +1,7 @@
 import type { Logger } from '../../../env/logger.js'
 import { configTexts } from '../../admin/config-texts.js'
 import type { BrokerSecurity } from '../nodes/security/broker-security.js'
+import { NO_EXPIRATION } from '../options/expiration.js'
 import { type ProfileName, profileProperties } from '../options/profiles.js'
 
 /** Node id of the first controller. Broker ids start at 0. */
@@ -102,6 +103,7 @@ export class ClusterSettings {
       ['share.coordinator.state.topic.replication.factor', replicas],
       ['share.coordinator.state.topic.min.isr', minIsr],
       ...(profile === 'kafka' ? [] : Object.entries(TEST_PROFILE)),
+      ...NO_EXPIRATION,
       ...profileProperties(profile),
       ...security.settings,
       ...configTexts(config),

@@ -20,6 +20,7 @@ import { isolateCallback } from '../checks/user-callback.js'
 import type { FaultSpec } from '../faults/fault-spec.js'
 import { FaultyDisk } from '../faults/faulty-disk.js'
 import { releaseSettings } from '../faults/release-versions.js'
+import { NO_EXPIRATION } from '../options/expiration.js'
 import { profileProperties } from '../options/profiles.js'
 import type { BrokerOptions } from '../options/start-options.js'
 import { loggerOf } from '../options/user-logger.js'
@@ -153,7 +154,7 @@ function configurationOf(
 ): NodeConfiguration {
   const { config = {}, port = 0, profile = 'test', directory } = options
   const given = resolveConfigVariables(
-    new Map([...profileProperties(profile), ...settings, ...configTexts(config)]),
+    new Map([...NO_EXPIRATION, ...profileProperties(profile), ...settings, ...configTexts(config)]),
   )
   const own = directory === undefined ? MEMORY_DIRECTORY : absolutePath(directory)
   const directories = directoriesIn(given) ?? [own]

@@ -251,7 +251,6 @@ export class SeedLoader {
       ...withoutKeys(topics.flatMap(([name, each]) => this.#configChanges(name, each))),
     ]
     const retention = this.#planRetention(seed, records, targets)
-    warnings.push(...retention.warnings)
     if (targets.size > 0) await records.checkSchemas(registry!)
     if (topics.length > 0) this.#checkOffsets(seed, planned)
 

@@ -4,6 +4,7 @@ import { type Consumer, Kafka } from 'kafkajs'
 import t, { type Test } from 'tap'
 import { silentLogger } from '../../../../src/env/logger.js'
 import { type BrokerOptions, startBroker } from '../../../../src/index.js'
+import { KAFKA_EXPIRATION } from '../../../../src/tools/embedded/options/expiration.js'
 import { assertMatch } from '../../../support/assert-match.js'
 import { disconnectPermanently } from '../../../support/clients/kafkajs.js'
 import { temporaryDirectory } from '../../../support/teardown.js'
@@ -350,7 +351,8 @@ t.test('a group that only has seeded offsets does not excuse a skipped record', 
 
 t.test('a group that has expired has no offsets, until a reset', async (t) => {
   const seed = { ...EMPTY, groups: { seeded: { offsets: { orders: 0 } } } }
-  const { broker, orders, consume, disconnect } = await start(t, { seed, clock: 'virtual' })
+  const options = { seed, clock: 'virtual', config: KAFKA_EXPIRATION } as const
+  const { broker, orders, consume, disconnect } = await start(t, options)
   await broker.group('committed').commit({ orders: 0 })
   await consume('billing')
   await orders.produce('a')

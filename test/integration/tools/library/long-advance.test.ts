@@ -4,6 +4,7 @@ import t, { type Test } from 'tap'
 import { VirtualClock } from '../../../../src/env/time/virtual-clock.js'
 import { type RecordView, type RunningBroker, startCluster } from '../../../../src/index.js'
 import { buildBatch } from '../../../../src/protocol/records/index.js'
+import { KAFKA_EXPIRATION } from '../../../../src/tools/embedded/options/expiration.js'
 import { assertMatch } from '../../../support/assert-match.js'
 import { type Body, Fixture } from '../../../support/broker-fixture.js'
 import { ShareMember } from '../../../support/share-member.js'
@@ -242,6 +243,7 @@ t.test('one advance aborts a transaction, and expires its id', async (t) => {
 
 const YEAR = {
   clock: 'virtual',
+  config: KAFKA_EXPIRATION,
   seed: {
     topics: { orders: { partitions: 3, records: [{ value: 'a' }] } },
     groups: { billing: { offsets: { orders: { 0: 0 } } } },

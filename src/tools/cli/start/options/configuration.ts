@@ -20,6 +20,7 @@ import { parseProperties } from '../../../../protocol/java/properties.js'
 import { parseScramArgument } from '../../../../security/sasl/scram/scram-argument.js'
 import { textOrLatin1 } from '../../../../util/text.js'
 import { authorizerSettings, protocolOf } from '../../../embedded/nodes/security/client-access.js'
+import { NO_EXPIRATION } from '../../../embedded/options/expiration.js'
 import { profileProperties } from '../../../embedded/options/profiles.js'
 import { DEFAULT_DATA_DIR } from '../../discovery/data-directory.js'
 import { DEFAULT_HOST, DEFAULT_PORT } from '../../discovery/default-address.js'
@@ -27,7 +28,7 @@ import type { Environment } from '../../parsing/environment.js'
 import { UsageError } from '../../parsing/usage.js'
 import { isForBitnami } from '../image/bitnami.js'
 import { onAllInterfaces } from '../image/listeners.js'
-import { hasUsers, isSecured, type StartArguments } from './arguments.js'
+import { hasUsers, isSecured, replacesKafka, type StartArguments } from './arguments.js'
 import {
   applyImageConventions,
   CONTAINER_DEFAULTS,
@@ -81,6 +82,7 @@ export function buildConfiguration(
     : {}
   const unresolved = new Map([
     ...(container ? CONTAINER_DEFAULTS : []),
+    ...(replacesKafka(args) ? [] : NO_EXPIRATION),
     ...profileProperties(args.profile),
     ...authorizerSettings(args.acls !== undefined),
     ...Object.entries(args.config ?? {}),

@@ -22,7 +22,7 @@ import { optionNames } from '../../parsing/options.js'
 import { createRootCommand, parseCommand } from '../../parsing/parser.js'
 import { UsageError } from '../../parsing/usage.js'
 import { printWarning } from '../../terminal/terminal.js'
-import type { CommandOptions, StartArguments } from './arguments.js'
+import { type CommandOptions, replacesKafka, type StartArguments } from './arguments.js'
 import { checkArguments } from './check-arguments.js'
 import { parseFlags } from './parse-flags.js'
 import { START, START_FLAGS, type StartFlags } from './start-command.js'
@@ -142,7 +142,7 @@ export async function resolveStartCommand(
   parsed: StartFlags,
   environment: Environment,
 ): Promise<StartArguments> {
-  const args = withLocalDefaults(await resolveStartArguments(parsed, environment))
+  const args = markLocal(await resolveStartArguments(parsed, environment))
   if (args.project !== undefined && !parsed.isGiven('project')) {
     for (const sentence of describeIgnoredFiles()) printWarning(sentence)
   }
@@ -151,13 +151,11 @@ export async function resolveStartCommand(
 
 /** Returns the options of a start without flags in the working directory. */
 export const resolveDefaultStart = async (environment: Environment): Promise<StartArguments> =>
-  withLocalDefaults(await resolveStartArguments(parseStartCommand([]), environment))
+  markLocal(await resolveStartArguments(parseStartCommand([]), environment))
 
-/** Turns retention off, except for a test and for a start that replaces one of Apache Kafka. */
-function withLocalDefaults(args: StartArguments): StartArguments {
-  if (isTestBroker(args) || args.container || args.configFile !== undefined) return args
-  // This name has the lowest precedence, so that any explicit retention wins.
-  return { ...args, isLocal: true, config: { 'log.retention.hours': '-1', ...args.config } }
+/** Sets `isLocal`, except for a test and for a start that replaces one of Apache Kafka. */
+function markLocal(args: StartArguments): StartArguments {
+  return isTestBroker(args) || replacesKafka(args) ? args : { ...args, isLocal: true }
 }
 
 function parseStartCommand(args: readonly string[]): StartFlags {

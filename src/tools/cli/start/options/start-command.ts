@@ -114,7 +114,7 @@ export const START: CommandDefinition = {
     {
       words: 'start',
       args: ['[FILE]'],
-      help: "Start a broker. FILE is the same as --config FILE. Without it, samsa uses Kafka's single-node defaults, but records do not expire. Press Ctrl-C to stop.",
+      help: "Start a broker. FILE is the same as --config FILE. Without it, samsa uses Kafka's single-node defaults, but records and offsets do not expire. Press Ctrl-C to stop.",
       options: START_FLAGS,
     },
   ],

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import { type BrokerOptions, startBroker } from '../../../../../src/index.js'
 import { runCommand } from '../../../../../src/tools/cli/run.js'
-import { assertMatch } from '../../../../support/assert-match.js'
+import { KAFKA_EXPIRATION } from '../../../../../src/tools/embedded/options/expiration.js'
 import { temporaryDirectory } from '../../../../support/teardown.js'
 import { warningLog } from '../../../../support/warning-log.js'
 
@@ -23,7 +23,8 @@ function fileOf(name: string, records: readonly object[]): string {
 
 async function setUp(t: Test, options: BrokerOptions = {}) {
   const { logger, warnings } = warningLog()
-  const broker = await startBroker({ clock: 'virtual', controlPort: 0, logger, ...options })
+  const config = { ...KAFKA_EXPIRATION, ...options.config }
+  const broker = await startBroker({ clock: 'virtual', controlPort: 0, logger, ...options, config })
   t.teardown(() => broker.close())
   const samsa = async (...[name, ...args]: string[]) => {
     const environment = { SAMSA_BOOTSTRAP: broker.bootstrapServers }
@@ -141,26 +142,27 @@ t.test('an existing topic refuses them from a seed, and the advice works', async
   t.strictSame(await outcomeOf('t'), [KEPT, 1])
 })
 
-t.test('a seed that sets the retention gets it, with a warning', async (t) => {
-  const configs = { 'retention.ms': '1000' }
-  const seed = { topics: { t: { configs, records: [OLD] } } }
-  const { warnings, outcomeOf } = await setUp(t, { seed })
-  assertMatch(t, warnings, [/older than the retention.ms of topic t \(1000 ms\)/])
-  t.strictSame(await outcomeOf('t'), [configs, 0])
+t.test('a seed whose own retention would delete its records is refused', async (t) => {
+  const { broker, outcomeOf } = await setUp(t)
+  const configs = { 'retention.ms': `${7 * DAY_MS}` }
+  await t.rejects(broker.seed({ topics: { t: { configs, records: [OLD] } } }), {
+    message: /older than the retention.ms of topic t .*Nothing was written.*set retention.ms=-1/s,
+  })
+  t.strictSame(broker.topics(), [])
+  await broker.seed({ topics: { t: { configs, records: [FRESH, { value: 'now' }] } } })
+  t.strictSame(await outcomeOf('t'), [configs, 2])
 })
 
 t.test('the seeds of one start act as one', async (t) => {
-  const configs = { 'retention.ms': '1000' }
-  const records = [OLD]
-  const { warnings, outcomeOf } = await setUp(t, {
-    seed: [
-      { topics: { plain: { partitions: 2 }, limited: { configs } } },
-      { topics: { plain: { records }, limited: { records } } },
-    ],
+  const seedsWith = (topic: object) => [
+    { topics: { t: topic } },
+    { topics: { t: { records: [OLD] } } },
+  ]
+  const { outcomeOf } = await setUp(t, { seed: seedsWith({ partitions: 2 }) })
+  t.strictSame(await outcomeOf('t'), [KEPT, 1])
+  await t.rejects(setUp(t, { seed: seedsWith({ configs: { 'retention.ms': '1000' } }) }), {
+    message: /older than the retention.ms of topic t \(1000 ms\)/,
   })
-  assertMatch(t, warnings, [/older than the retention.ms of topic limited/])
-  t.strictSame(await outcomeOf('plain'), [KEPT, 1])
-  t.strictSame(await outcomeOf('limited'), [configs, 0])
 })
 
 t.test('retention.bytes counts if the records exceed it by a segment', async (t) => {

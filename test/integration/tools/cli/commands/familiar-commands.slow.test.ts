@@ -56,7 +56,7 @@ t.test('one sentence confirms a change on a terminal, and a pipe gets the table'
   }
   for (const [line, sentence] of Object.entries(sentences)) t.equal(await terminal(line), sentence)
   t.match(await piped('topics create u'), /^PARTITION +LEADER .*\n +0 /)
-  t.match(await piped('topic describe t -c'), /^retention\.ms=604800000$/m)
+  t.match(await piped('topic describe t -c'), /^retention\.ms=-1$/m)
   t.match(await piped('cluster info'), /^cluster \S{22}: 1 broker.*^t +5 +1 +0 +0$/ms)
   t.equal(await piped('topic rm t u'), 'deleted topic t\ndeleted topic u')
 })

@@ -114,7 +114,7 @@ for (const subject of Object.keys(schemas)) {
 }
 
 t.test('expired timestamps at a rate are refused, and the advice replaces them', async (t) => {
-  const topic = await broker.createTopic('expired')
+  const topic = await broker.createTopic('expired', { configs: { 'retention.ms': 604_800_000 } })
   const args = ['expired', csv, '--timestamp-field=at', '--rate=1000']
   await t.rejects(samsa('import', ...args), { message: /retention.*--shift-field/s })
   t.equal(await topic.count(), 0)

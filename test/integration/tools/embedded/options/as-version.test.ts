@@ -5,6 +5,7 @@ import { silentLogger } from '../../../../../src/env/logger.js'
 import { startBroker, startCluster } from '../../../../../src/index.js'
 import { ApiKey, type ApiName } from '../../../../../src/protocol/api-keys.js'
 import { errorsIn } from '../../../../../src/tools/cluster-client/response-errors.js'
+import { startWithKafkaDefaults } from '../../../../support/kafka-defaults.js'
 import { type ReleaseView, releaseView } from '../../../../support/release-view.js'
 import type { Body } from '../../../../support/requests/session.js'
 import { temporaryDirectory } from '../../../../support/teardown.js'
@@ -34,7 +35,7 @@ for (const asVersion of ['3.7.0', '3.9.1']) {
   t.test(`a client sees the recorded Apache Kafka ${asVersion}`, async (t) => {
     const path = `test/golden/kafka-3/${asVersion}.golden.json`
     const { apis, broker: defaults, ...kafka }: ReleaseView = JSON.parse(readFileSync(path, 'utf8'))
-    await using broker = await startBroker({ asVersion, profile: 'kafka' })
+    await using broker = await startWithKafkaDefaults({ asVersion })
     const { broker: ownDefaults, ...samsa } = await releaseView(broker.bootstrapServers)
     for (const name in apis)
       if (WITHOUT_VERSION_0.test(name)) apis[name] = apis[name]!.replace(/^0/, '1')

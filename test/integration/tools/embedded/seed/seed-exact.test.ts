@@ -214,10 +214,11 @@ test('a doubtful value loads with a warning, and one with two readings needs its
 test('the control API reports warnings, registry errors and its size limit', async (t) => {
   const old = (topic: string) =>
     post(`/seed?topic=${topic}`, '{"value":1,"timestamp":5}', 'application/jsonl')
-  const expiring = { configs: { 'retention.ms': 1000 }, records: [{ value: 1, timestamp: 5 }] }
+  await broker.createTopic('t')
+  const expiring = { configs: { 'retention.ms': 1000 } }
   assertMatch(t, await post('/seed', JSON.stringify({ topics: { t: expiring } })), {
     status: 200,
-    warnings: [/older than the retention.ms of topic t/],
+    warnings: [/changed retention.ms of the existing topic t from -1 to 1000/],
   })
   assertMatch(t, await old('t'), {
     status: 400,

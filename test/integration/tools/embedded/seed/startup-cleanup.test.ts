@@ -1,5 +1,6 @@
 import t from 'tap'
 import { startBroker } from '../../../../../src/index.js'
+import { KAFKA_EXPIRATION } from '../../../../../src/tools/embedded/options/expiration.js'
 import { temporaryDirectory } from '../../../../support/teardown.js'
 import { until } from '../../../../support/until.js'
 import { warningLog } from '../../../../support/warning-log.js'
@@ -16,6 +17,7 @@ for (const policy of ['delete', 'compact,delete']) {
     await using broker = await startBroker({
       ...options,
       config: {
+        ...KAFKA_EXPIRATION,
         'log.initial.task.delay.ms': '0',
         'log.retention.check.interval.ms': HOUR_MS,
         'log.cleaner.backoff.ms': HOUR_MS,
