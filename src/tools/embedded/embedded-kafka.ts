@@ -165,6 +165,7 @@ export abstract class EmbeddedKafka implements RunningBrokers {
       histories: parts.instruments.histories,
       clocks,
       registry: () => parts.instruments.schemas.get(),
+      cleanupHold: parts.nodes[0]!.cleanupHold,
       loadInScratch: (seeds, initial) => this.#loadInScratch(seeds, initial),
       isUsable: () => parts.failure === undefined && parts.nodes.some(({ isRunning }) => isRunning),
       isTested: () => parts.instruments.isAttached,

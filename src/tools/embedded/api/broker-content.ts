@@ -37,6 +37,7 @@ import type { MovableClocks } from '../nodes/broker-clock.js'
 import { cancelRollback, contentDirectories } from '../nodes/content-files.js'
 import type { RemovedMembers } from '../nodes/removed-members.js'
 import type { ServerFaults } from '../nodes/server-faults.js'
+import type { CleanupHold } from '../seed/cleanup-hold.js'
 import { withClonesFirst, withoutClonedSettings } from '../seed/clone-precedence.js'
 import { type ClonedSeed, isClone, type LoadedSeed } from '../seed/loaded-seed.js'
 import { SeedLoader, type SeedLoaderOptions } from '../seed/seed-loader.js'
@@ -63,6 +64,7 @@ export interface BrokerContentOptions {
   readonly histories: () => readonly ClientHistory[]
   readonly clocks: MovableClocks
   readonly registry: () => Promise<SchemaRegistry>
+  readonly cleanupHold: CleanupHold | undefined
   readonly loadInScratch: ScratchLoader
   /** Whether the brokers run, and have not failed. */
   readonly isUsable: () => boolean
@@ -392,8 +394,10 @@ export class BrokerContent {
 
   #target(): CloneTarget {
     const { running, topics, registry, serverFaults, removedMembers, isUsable } = this.options
+    const { cleanupHold } = this.options
     return {
       running: running(),
+      hold: cleanupHold?.isManaged ? cleanupHold : undefined,
       topics,
       registry,
       fenceProducer: (transactionalId) => serverFaults.fenceProducer(transactionalId),
@@ -448,6 +452,7 @@ export class BrokerContent {
   }
 
   #capture(): Promise<Image> {
-    return capture(this.options.running(), this.options.topics())
+    const { running, topics, hold } = this.#target()
+    return capture(running, topics(), hold)
   }
 }

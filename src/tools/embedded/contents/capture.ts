@@ -26,6 +26,7 @@ import type {
   ImageTopic,
   ResourceConfigs,
 } from '../image/image.js'
+import type { CleanupHold } from '../seed/cleanup-hold.js'
 import { cleanupSettings } from '../seed/cleanup-settings.js'
 import { captureSeedRecord } from '../seed/seed-tracker.js'
 
@@ -50,10 +51,14 @@ export function recordBytes({ services }: LocalBrokers, topics: readonly string[
 }
 
 /** Describes a broker's contents. The slices read its logs, so copy them before these change. */
-export async function capture(running: LocalBrokers, names: readonly string[]): Promise<Image> {
+export async function capture(
+  running: LocalBrokers,
+  names: readonly string[],
+  hold: CleanupHold | undefined,
+): Promise<Image> {
   await waitForCommitMarkers(running)
   const topics: ImageTopic[] = []
-  for (const name of names) topics.push(await captureTopic(running, name))
+  for (const name of names) topics.push(await captureTopic(running, name, hold))
   const groups: ImageGroup[] = []
   const shareGroups: ImageShareGroup[] = []
   for (const groupId of await groupIds(running)) {
@@ -97,7 +102,11 @@ async function captureShares(
     })
 }
 
-export async function captureTopic(running: LocalBrokers, name: string): Promise<ImageTopic> {
+export async function captureTopic(
+  running: LocalBrokers,
+  name: string,
+  hold?: CleanupHold,
+): Promise<ImageTopic> {
   const { services } = running
   const topic = services.metadata.topicsByName.get(name)!
   const partitions: ImagePartition[] = []
@@ -109,12 +118,13 @@ export async function captureTopic(running: LocalBrokers, name: string): Promise
   }
   const configs = new Map(services.metadata.configs(ConfigResourceType.TOPIC, name))
   const { replicas, removingReplicas } = topic.partitions.get(0)!
+  const keptUnder = hold?.settingsOf(running, name) ?? [cleanupSettings(services, configs)]
   return {
     name,
     partitionCount: topic.partitions.size,
     replicationFactor: replicas.length - removingReplicas.length,
     configs,
-    keptUnder: partitions.length > 0 ? [cleanupSettings(services, configs)] : [],
+    keptUnder: partitions.length > 0 ? keptUnder : [],
     partitions,
   }
 }

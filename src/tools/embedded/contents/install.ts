@@ -8,6 +8,7 @@ import type { LocalBrokers } from '../../diagnostics/local-broker.js'
 import { SCHEMAS_TOPIC } from '../../schema-registry/model.js'
 import type { Image, ImageTopic } from '../image/image.js'
 import type { CleanupSettings } from '../seed/cleanup-defaults.js'
+import type { CleanupHold } from '../seed/cleanup-hold.js'
 import { cleanupSettings, stricterSettings, UNKNOWN_LIMIT } from '../seed/cleanup-settings.js'
 import { hasHadRecords, installSeedRecord } from '../seed/seed-tracker.js'
 import { resourceConfigs } from './capture.js'
@@ -26,6 +27,8 @@ export type InstallMode = 'replace' | 'keep-topics' | 'add'
 
 export interface InstallTarget {
   readonly running: LocalBrokers
+  /** Undefined unless the data directory has holds. */
+  readonly hold: CleanupHold | undefined
   /** Returns the names of all non-internal topics. */
   topics(): readonly string[]
   /** Aborts a transaction. */
@@ -66,7 +69,7 @@ async function clearAll(target: InstallTarget, image: Image): Promise<Image> {
   await deleteGroups(running, await groupIds(running), target.onRemoved)
   await new Admin(() => running).deleteTopics(target.topics())
   await replaceConfigs(running, image)
-  await recreateTopics(running, image.topics)
+  await recreateTopics(target, image.topics)
   return image
 }
 
@@ -82,7 +85,7 @@ async function clearGroups(target: InstallTarget, image: Image): Promise<Image> 
   const keepsSchemas = topicsByName.has(SCHEMAS_TOPIC)
   const isTooSmall = ({ name, partitionCount }: ImageTopic): boolean =>
     (topicsByName.get(name)?.partitions.size ?? 0) < partitionCount
-  await recreateTopics(running, image.topics.filter(isTooSmall))
+  await recreateTopics(target, image.topics.filter(isTooSmall))
   const groups = image.groups.filter(({ groupId }) => isIdle(groupId))
   const shareGroups = image.shareGroups.filter(({ groupId }) => isIdle(groupId))
   const names = target.topics().filter((name) => name !== SCHEMAS_TOPIC || !keepsSchemas)
@@ -90,14 +93,15 @@ async function clearGroups(target: InstallTarget, image: Image): Promise<Image> 
 }
 
 /** Keeps an unused topic that fits, because some clients do not accept a new topic id. */
-async function clearOwnTopics({ running }: InstallTarget, image: Image): Promise<Image> {
+async function clearOwnTopics(target: InstallTarget, image: Image): Promise<Image> {
+  const { running } = target
   const others: ImageTopic[] = []
   for (const topic of image.topics) {
     const count = running.services.metadata.topicsByName.get(topic.name)?.partitions.size
     if (count !== topic.partitionCount || hasHadRecords(running, topic.name)) others.push(topic)
     else await new Admin(() => running).setTopicConfigs(topic.name, keepingConfigs(running, topic))
   }
-  await recreateTopics(running, others)
+  await recreateTopics(target, others)
   return image
 }
 
@@ -122,7 +126,10 @@ async function replaceConfigs(running: LocalBrokers, { configs: wanted }: Image)
   }
 }
 
-async function recreateTopics(running: LocalBrokers, topics: readonly ImageTopic[]): Promise<void> {
+async function recreateTopics(
+  { running, hold }: InstallTarget,
+  topics: readonly ImageTopic[],
+): Promise<void> {
   const admin = new Admin(() => running)
   const { topicsByName } = running.services.metadata
   await admin.deleteTopics(topics.map(({ name }) => name).filter((name) => topicsByName.has(name)))
@@ -131,10 +138,11 @@ async function recreateTopics(running: LocalBrokers, topics: readonly ImageTopic
       name: topic.name,
       partitions: topic.partitionCount,
       replicationFactor: replicationFactorOf(running, topic),
-      configs: keepingConfigs(running, topic),
+      configs: hold === undefined ? keepingConfigs(running, topic) : topic.configs,
     })),
     running.client.withClientId(RESTORE_CLIENT_ID),
   )
+  hold?.adopt(running, topics)
 }
 
 /** Returns a topic's configs, and those that keep this broker's defaults from deleting its records. */

@@ -49,12 +49,12 @@ export function unchangedError(operation: Replacement['operation'], cause: unkno
 }
 
 async function saveCurrent(
-  { running, topics }: InstallTarget,
+  { running, topics, hold }: InstallTarget,
   { operation, undo, isBaseline }: Replacement,
   reservedBytes: number,
 ): Promise<UndoState> {
   if (undo === undefined) return 'unneeded'
-  const current = await capture(running, topics())
+  const current = await capture(running, topics(), hold)
   const isStaged = await undo.stage(current, reservedBytes)
   if (isBaseline(current)) return 'unneeded'
   if (isStaged) return 'kept'

@@ -8,6 +8,7 @@ import type { TopicImage } from '../../../metadata/topic.js'
 import { CleanupGate } from '../../../storage/directories/cleanup-gate.js'
 import { PROJECT_MARKER_FILE } from '../../../storage/file-names.js'
 import type { LocalBrokers } from '../../diagnostics/local-broker.js'
+import type { ImageTopic } from '../image/image.js'
 import { type CleanupSetting, type CleanupSettings, DEFAULT_CLEANUP } from './cleanup-defaults.js'
 import {
   CLEANUP_SETTINGS,
@@ -28,12 +29,6 @@ export interface StricterSetting {
   readonly setting: string
   readonly before: string
   readonly after: string
-}
-
-/** A topic whose records are a copy. */
-interface CopiedTopic {
-  readonly name: string
-  readonly keptUnder?: readonly CleanupSettings[] | undefined
 }
 
 export interface CleanupHoldOptions {
@@ -71,6 +66,11 @@ export class CleanupHold {
   #running: (() => LocalBrokers) | undefined
 
   constructor(private readonly options: CleanupHoldOptions = {}) {}
+
+  /** Whether the data directory has holds. Known after {@link beforeSeeds}. */
+  get isManaged(): boolean {
+    return this.#isManaged
+  }
 
   /** Stores the topics' earlier settings before a seed changes them, so that they outlast a failed start. */
   beforeSeeds(running: LocalBrokers): void {
@@ -124,26 +124,23 @@ export class CleanupHold {
   }
 
   /** Returns the settings under which a topic's records are kept, for a copy of those records. */
-  settingsOf(running: LocalBrokers, name: string): readonly CleanupSettings[] | undefined {
+  settingsOf(running: LocalBrokers, name: string): readonly CleanupSettings[] {
     const topic = running.services.metadata.topicsByName.get(name)!
-    if (!this.#isManaged || isEmpty(running, topic)) return undefined
     const current = cleanupSettings(running.services, ownConfigs(running, topic))
     const isBeingConfirmed = this.options.isConfirmed && this.#running === undefined
     const earlier = isBeingConfirmed ? [] : (this.#kept.get(topic.id)?.settings ?? [])
     return [...earlier.filter((each) => isStricter(each, current)), current]
   }
 
-  /**
-   * Holds new topics that are about to receive copied records, if their settings are stricter.
-   * @param copies each with the result of {@link settingsOf} for its original
-   */
-  adopt(running: LocalBrokers, copies: readonly CopiedTopic[]): void {
-    if (!this.#isManaged) return
-    for (const { name, keptUnder } of copies) {
+  /** Holds new topics that are about to receive the records of an image, if their settings are stricter. */
+  adopt(running: LocalBrokers, copies: readonly ImageTopic[]): void {
+    for (const { name, keptUnder = [] } of copies) {
       const { id } = running.services.metadata.topicsByName.get(name)!
-      if (keptUnder !== undefined) this.#kept.set(id, { settings: [...keptUnder] })
+      this.#kept.set(id, { settings: [...keptUnder] as CleanupSettings[] })
     }
-    this.#update(running)
+    // A start compares only after its seeds, whose changes must not count as a client's confirmation.
+    if (this.#running !== undefined) this.#update(running)
+    else for (const record of recordsOf(running)) this.#save(record, running)
   }
 
   /** Removes the earlier settings that no longer matter, and stores the defaults. */
