@@ -35,8 +35,6 @@ t.test('status and doctor report edits and differences, and their advice works',
     readFileSync(machine.path('a/samsa-data/.gitignore'), 'utf8'),
     '# The data of a samsa broker\n*\n',
   )
-  await run('topics purge orders')
-  await until(async () => /has lost seed records/.test((await run('status')).stderr), 'the report')
   t.match(await run('down'), { ...SILENT, stdout: /^stopped/ })
   t.match(await run('down'), { ...SILENT, stdout: /^no broker/ })
   t.strictSame(readdirSync(machine.path('a/src')), ['x'])

@@ -366,22 +366,26 @@ export class World {
     )
   }
 
+  async #hasDeletedRecords(project: Project, topic: string): Promise<boolean> {
+    const described = await this.#query(project, `topics describe ${topic}`).catch(() => undefined)
+    const partitions: { logStartOffset: number }[] = described?.partitions ?? []
+    return partitions.some(({ logStartOffset }) => logStartOffset > 0)
+  }
+
   async #compare(project: Project, reported: readonly SeedDifference[]): Promise<void> {
     await using fresh = await startBroker({ project: this.machine.path(`${project.name}/${FILE}`) })
-    const [actual, expected] = [
-      await observe(this.#portOf(project)),
-      await observe(Number(fresh.bootstrapServers.split(':')[1])),
-    ]
+    const actual = await observe(this.#portOf(project))
+    const expected = await observe(Number(fresh.bootstrapServers.split(':')[1]))
     const differs = (key: string) => !isDeepStrictEqual(actual[key], expected[key])
     for (const key of Object.keys({ ...actual, ...expected }).filter(differs)) {
-      const values = JSON.stringify([actual[key], expected[key]])
-      assert.ok(
-        reported.some((each) => each.name === key),
-        `${key} differs silently: ${values}`,
-      )
+      if (reported.some(({ name }) => name === key)) continue
+      const message = `${key} differs silently: ${JSON.stringify([actual[key], expected[key]])}`
+      // A purge or the retention explains other records, but nothing else.
+      assert.ok(await this.#hasDeletedRecords(project, key), message)
+      const withoutRecords = (topic: unknown) => ({ ...(topic as object), values: [] })
+      assert.deepEqual(withoutRecords(actual[key]), withoutRecords(expected[key]), message)
     }
-    // Expired records remain until the next retention check.
-    for (const each of reported.filter(({ kind }) => kind !== 'expired')) {
+    for (const each of reported) {
       assert.ok(differs(each.name), `false report: ${each.name} ${each.text}`)
     }
   }

@@ -16,10 +16,7 @@ export function describeDifferences(
     .slice(0, MAX_LISTED)
     .map(({ resource, name, text }) => `${resource} ${name} ${text}`)
   if (differences.length > MAX_LISTED) texts.push(`and ${differences.length - MAX_LISTED} more`)
-  const retention = differences.some(({ kind }) => kind === 'expired')
-    ? ' The topic config retention.ms=-1 turns retention off.'
-    : ''
-  return `The data differs from the seed: ${texts.join('; ')}.${retention} ${adviceFor(state, differences.slice(0, MAX_LISTED))}`
+  return `The data differs from the seed: ${texts.join('; ')}. ${adviceFor(state, differences.slice(0, MAX_LISTED))}`
 }
 
 function adviceFor(

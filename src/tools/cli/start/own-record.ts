@@ -134,7 +134,7 @@ export class OwnRecord {
     }
   }
 
-  /** Keeps the published differences current, because retention and clients can add to them. */
+  /** Keeps the published differences current, because clients can add to them. */
   async keepRefreshing(inspect: () => Promise<DataState>, logger: Logger): Promise<void> {
     for (;;) {
       await pause(systemClock, REFRESH_MS)

@@ -57,7 +57,7 @@ export class Reconciliation {
     return this.#inspect()
   }
 
-  /** Keeps a published record current, because retention and clients change the data. */
+  /** Keeps a published record current, because clients change the data. */
   follow(record: OwnRecord, logger: Logger): void {
     if (this.#comparison !== undefined) void record.keepRefreshing(() => this.#inspect(), logger)
     if (this.#hold === undefined) return

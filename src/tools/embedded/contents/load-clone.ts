@@ -40,7 +40,7 @@ export async function loadStartupClone(target: CloneTarget, seed: ClonedSeed): P
   await load(target, seed, { ...image, topics, groups }, () =>
     tracker.begin({ groups: existing, subjects: new Set() }),
   )
-  tracker.finish(seed, [], running.services.clocks.logical.now())
+  tracker.finish(seed, [])
 }
 
 /** Adds a clone to a running broker. @throws TypeError */

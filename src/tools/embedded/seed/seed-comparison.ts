@@ -23,7 +23,7 @@ export interface SeedDifference {
   readonly resource: 'topic' | 'subject' | 'group'
   readonly name: string
   /** `leftover` is the effect of an earlier seed. */
-  readonly kind: 'edited' | 'expired' | 'incomplete' | 'missing' | 'changed' | 'leftover'
+  readonly kind: 'edited' | 'incomplete' | 'missing' | 'changed' | 'leftover'
   /** Continues a sentence that starts with the resource and its name. */
   readonly text: string
   /** The arguments of the `samsa` command that removes the difference. */
@@ -127,7 +127,7 @@ export class SeedComparison {
     const command = ['topics', 'delete', name]
     const seeded = recorded?.id === topic.id ? recorded : undefined
     if (declared === undefined) return seeded ? [{ ...REMOVED, command, revision: topic.id }] : []
-    const records = this.#compareRecords(name, declared, seeded?.records)
+    const records = this.#compareRecords(declared, seeded?.records)
     const content: Finding[] = [
       ...(records ? [{ revision: `${topic.id} ${declared.digest}`, ...records }] : []),
       ...this.#compareLayout(topic, declared, seeded),
@@ -140,11 +140,7 @@ export class SeedComparison {
     ]
   }
 
-  #compareRecords(
-    name: string,
-    { digest }: DeclaredTopic,
-    records?: SeededRecords,
-  ): Finding | undefined {
+  #compareRecords({ digest }: DeclaredTopic, records?: SeededRecords): Finding | undefined {
     if (records === undefined) {
       return digest === undefined
         ? undefined
@@ -157,23 +153,7 @@ export class SeedComparison {
         kind: 'edited',
         text: 'was loaded before its seed records or their schema were edited',
       }
-    const running = this.running()
-    const { metadata, config, clocks } = running.services
-    const { firstOffsets, writtenMs } = records
-    if (
-      firstOffsets.some(
-        ([index, offset]) => (running.log(name, index)?.logStartOffset ?? 0) > offset,
-      )
-    ) {
-      return { kind: 'expired', text: 'has lost seed records to retention or a purge' }
-    }
-    if (writtenMs === undefined || firstOffsets.length === 0) return undefined
-    // The first retention check runs only after the start has reported its differences.
-    const configs = config.topicConfig(metadata.configs(ConfigResourceType.TOPIC, name))
-    const retentionMs = configs.get('retention.ms')
-    const expires = retentionMs >= 0 && configs.get('cleanup.policy').includes('delete')
-    if (!expires || clocks.logical.now() - writtenMs <= retentionMs) return undefined
-    return { kind: 'expired', text: 'has seed records that are older than its retention.ms' }
+    return undefined
   }
 
   *#compareLayout(

@@ -142,7 +142,7 @@ export class SeedLoader {
           ...fitted.warnings,
           ...(await this.#applyEdited(fitted.seed, subjects, applied, unwritten)),
         )
-        tracker?.finish(seed, fitted.deferred, this.options.nowMs())
+        tracker?.finish(seed, fitted.deferred)
       }
       for (const [name, { configs, locate }] of merged) {
         // The command that tracks the seeds reports the deletions itself.

@@ -11,10 +11,6 @@ const HISTORY_PREFIX = '# history '
 export interface SeededRecords {
   readonly digest: string
   isComplete: boolean
-  /** The time of the write, in ms since the Unix epoch; undefined if it is unknown. */
-  writtenMs?: number
-  /** The offset of the first record in each partition that received any. */
-  firstOffsets: [partition: number, offset: number][]
 }
 
 export interface SeededTopic {

@@ -3,7 +3,6 @@ import type { LocalBrokers } from '../../diagnostics/local-broker.js'
 import { DeclaredState, type DeclaredTopic } from './declared-state.js'
 import type { LoadedSeed } from './loaded-seed.js'
 import {
-  type SeededRecords,
   type SeededSubject,
   type SeededTopic,
   type SeedHistory,
@@ -42,8 +41,7 @@ export class SeedTracker {
       topic.configs = [...others, ...declared.configs]
       if (hasHadRecords(this.running, name)) continue
       const { digest } = declared
-      topic.records =
-        digest === undefined ? undefined : { digest, isComplete: false, firstOffsets: [] }
+      topic.records = digest === undefined ? undefined : { digest, isComplete: false }
       this.#loading.add(name)
     }
     for (const [name, declared] of this.#declared.subjects) {
@@ -63,7 +61,7 @@ export class SeedTracker {
    * @param skipped the topics whose records were not written
    * @throws DiskError
    */
-  finish(seed: LoadedSeed, skipped: readonly string[], nowMs: number): void {
+  finish(seed: LoadedSeed, skipped: readonly string[]): void {
     for (const name of skipped) {
       if (this.#loading.delete(name)) this.#history.topics.get(name)!.records = undefined
     }
@@ -71,10 +69,7 @@ export class SeedTracker {
       if (!this.#loading.has(name) || this.#declared.topics.get(name)!.lastSeed !== seed) continue
       const topic = this.#history.topics.get(name)!
       topic.id = this.running.services.metadata.topicsByName.get(name)?.id
-      if (topic.records === undefined) continue
-      topic.records.isComplete = true
-      topic.records.writtenMs = nowMs
-      topic.records.firstOffsets = firstOffsetsOf(this.running, name)
+      if (topic.records !== undefined) topic.records.isComplete = true
     }
     this.record.save()
   }
@@ -93,13 +88,8 @@ export class SeedTracker {
       return { ...topic, partitions: existing.partitions.size }
     }
     if (digest === undefined) return topic
-    // Assume that this seed wrote the records. If all are gone, so are the seed's.
-    const isEmpty = firstOffsetsOf(this.running, name).length === 0
-    const emptied = isEmpty ? partitionsOf(this.running, name) : []
-    return {
-      ...topic,
-      records: { digest, isComplete: true, firstOffsets: emptied.map((index) => [index, 0]) },
-    }
+    // Assume that this seed wrote the records.
+    return { ...topic, records: { digest, isComplete: true } }
   }
 }
 
@@ -154,7 +144,7 @@ export function captureSeedRecord(running: LocalBrokers): string | undefined {
 }
 
 /**
- * Takes over the record of an installed image, whose topics have new ids or offsets.
+ * Takes over the record of an installed image, whose topics have new ids.
  * @param text the result of {@link captureSeedRecord}
  * @throws DiskError
  */
@@ -170,7 +160,6 @@ export function installSeedRecord(
   for (const [name, topic] of topics) {
     topic.id = running.services.metadata.topicsByName.get(name)?.id
     topic.projectConfigs ??= record.history?.topics.get(name)?.projectConfigs ?? []
-    if (topic.records !== undefined) topic.records.firstOffsets = firstOffsetsOf(running, name)
   }
   const history = openHistory(record, running)
   record.history = { ...history, topics, groups, ...(!keepsSchemas && { subjects }) }
@@ -184,12 +173,3 @@ const partitionsOf = ({ services }: LocalBrokers, topic: string): number[] => [
 
 export const hasHadRecords = (running: LocalBrokers, topic: string): boolean =>
   partitionsOf(running, topic).some((index) => (running.log(topic, index)?.logEndOffset ?? 0) > 0)
-
-function firstOffsetsOf(running: LocalBrokers, topic: string): SeededRecords['firstOffsets'] {
-  const offsets: SeededRecords['firstOffsets'] = []
-  for (const index of partitionsOf(running, topic)) {
-    const log = running.log(topic, index)
-    if (log && log.logEndOffset > log.logStartOffset) offsets.push([index, log.logStartOffset])
-  }
-  return offsets
-}

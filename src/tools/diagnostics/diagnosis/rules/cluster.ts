@@ -58,7 +58,7 @@ export const CLUSTER_RULES = {
     tone: 'info',
     title: 'Broker differs from its project file',
     cause:
-      'A file was edited after the start, the broker runs another release, the data directory has edited, expired or incomplete seed data, or a stricter retention is not confirmed.',
+      'A file was edited after the start, the broker runs another release, the data directory has edited or incomplete seed data, or a stricter retention is not confirmed.',
     remedy:
       '`samsa up` applies edited files. `samsa up --accept-data-loss` lets stricter settings delete records. `samsa up --fresh` renames the data directory, and loads the seed again.',
   },

@@ -8,8 +8,8 @@ import { describeDifferences } from '../../../discovery/seed-differences.js'
 /** Maximum number of former differences that the marker retains, because they return with their branch. */
 const MAX_FORMER = 1000
 
-const digestOf = ({ resource, name, kind, text, revision }: SeedDifference): string =>
-  jsonDigest([resource, name, kind === 'expired' ? kind : text, revision])
+const digestOf = ({ resource, name, text, revision }: SeedDifference): string =>
+  jsonDigest([resource, name, text, revision])
 
 /** Describes the differences that `samsa up` has not reported for this data directory, and records them. */
 export function describeNewDifferences(state: BrokerState): string | undefined {
