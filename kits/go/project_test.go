@@ -20,3 +20,14 @@ func TestProjectFile(t *testing.T) {
 	expect(t, filepath.Base(broker.CAFile), "ca.pem")
 	expect(t, broker.SchemaRegistryURL != "", true)
 }
+
+func TestCloneEnablesTheRegistry(t *testing.T) {
+	clone := t.TempDir()
+	text := `{"format": "samsa-clone", "version": 1, "createdAt": "", "topics": [], "groups": [],
+		"subjects": [{"name": "a-value", "compatibility": "NONE", "versions": [
+		{"version": 1, "id": 7, "schemaType": "AVRO", "schema": "\"int\"", "references": []}]}]}`
+	check(os.WriteFile(filepath.Join(clone, "clone.json"), []byte(text), 0o600))
+	broker := samsa.Start(t)
+	broker.SeedFile(clone)
+	expect(t, broker.SchemaRegistryURL != "", true)
+}

@@ -42,7 +42,7 @@ const SECTIONS: readonly (readonly [title: string, files: RegExp])[] = [
   ['Topics, groups and the journal', /^tools\/(diagnostics|admin)\//],
   [
     'Seeds and snapshots',
-    /^tools\/embedded\/(seed|snapshot)\/|^tools\/record-io\/|^tools\/schema-registry\//,
+    /^tools\/embedded\/(seed|image)\/|^tools\/record-io\/|^tools\/schema-registry\//,
   ],
   ['Faults', /^tools\/embedded\/faults\/|^util\/name-matcher/],
   ['Security', /^tools\/embedded\/options\/(acl-rule|needed-acls|security-options)/],
@@ -50,8 +50,7 @@ const SECTIONS: readonly (readonly [title: string, files: RegExp])[] = [
 ]
 
 /** Referenced declarations that are omitted: Kafka's own tables, and the contents of a snapshot. */
-const OMITTED =
-  /^(ApiKey|ErrorCode|TopicSnapshot|GroupSnapshot|ShareGroupSnapshot|ResourceConfigs)$/
+const OMITTED = /^(ApiKey|ErrorCode|Image|ImageTopic|ImageGroup|ImageShareGroup|ResourceConfigs)$/
 
 const INTRODUCTION = `# API reference
 

@@ -257,3 +257,15 @@ def test_uses_a_project_file_only_on_request(tmp_path, monkeypatch):
         assert (config["security.protocol"], config["sasl.password"]) == ("sasl_ssl", "secret")
     with Samsa() as broker:
         assert broker.call("GET", "/topics") == {"topics": []}
+
+
+def test_a_clone_with_schemas_enables_the_registry(tmp_path):
+    (tmp_path / "clone.json").write_text(
+        """{"format": "samsa-clone", "version": 1, "createdAt": "", "topics": [], "groups": [],
+        "subjects": [{"name": "a-value", "compatibility": "NONE", "versions": [
+        {"version": 1, "id": 7, "schemaType": "AVRO", "schema": "\\"int\\"", "references": []}]}]}"""
+    )
+    with Samsa(seed=tmp_path) as host, host.isolated() as broker:
+        for each in (host, broker):
+            with urlopen(f"{each.schema_registry_url}/subjects") as response:
+                assert response.read() == b'["a-value"]'

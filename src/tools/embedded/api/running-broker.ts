@@ -241,8 +241,8 @@ export interface RunningBrokers {
   report(): Promise<string>
   /**
    * Restores the state before the last {@link reset} or {@link restore}. The current state is saved in its
-   * place, so a second call brings it back. Requires a `directory` or a `controlPort`, and saves at most 256
-   * MiB of records; otherwise take a {@link snapshot} first.
+   * place, so a second call brings it back. Requires a `directory` or a `controlPort`; otherwise take a
+   * {@link snapshot} first.
    * @throws Error if there is nothing to undo
    */
   undoReset(): Promise<void>

@@ -43,26 +43,40 @@ export async function loadStartupClone(target: CloneTarget, seed: ClonedSeed): P
   tracker.finish(seed, [])
 }
 
-/** Adds a clone to a running broker. @throws TypeError */
-export function addClone(target: CloneTarget, seed: ClonedSeed): Promise<void> {
-  return load(target, seed, seed.clone.image, () => {})
+/** Adds a clone to a running broker, and records that. @throws TypeError */
+export async function addClone(target: CloneTarget, seed: ClonedSeed): Promise<void> {
+  const { running } = target
+  await load(target, seed, seed.clone.image, () => {
+    const record = new SeedRecord(running)
+    openHistory(record, running)
+    record.save()
+  })
+  const added = [...new DeclaredState([seed]).topics].map(([topic, { digest }]) => {
+    return { topic, topicId: running.services.metadata.topicsByName.get(topic)!.id, digest }
+  })
+  const record = new SeedRecord(running)
+  const history = openHistory(record, running)
+  history.addedClones = [...(history.addedClones ?? []), ...added]
+  record.save()
 }
 
 /** Returns the topics into which the broker has loaded this clone. */
 function loadedTopics(running: LocalBrokers, record: SeedRecord, seed: ClonedSeed): Set<string> {
   const { metadata } = running.services
-  const history = openHistory(record, running)
+  const { topics, addedClones = [], olderTopicIds } = openHistory(record, running)
+  const added = new Map(addedClones.map(({ topic, digest }) => [topic, digest]))
+  const isLoaded = (name: string, digest: string | undefined): boolean => {
+    if (added.has(name)) return added.get(name) === digest
+    const seeded = topics.get(name)
+    if (seeded !== undefined)
+      return seeded.records?.digest === digest && seeded.records?.isComplete !== false
+    // The library of release 0.10.0 recorded nothing but the configs of a clone.
+    const lag = metadata.configs(ConfigResourceType.TOPIC, name).get('min.compaction.lag.ms')
+    return lag === FOREVER && olderTopicIds.includes(metadata.topicsByName.get(name)!.id)
+  }
   const loaded = new Set<string>()
   for (const [name, { digest }] of new DeclaredState([seed]).topics) {
-    if (!hasHadRecords(running, name)) continue
-    const seeded = history.topics.get(name)
-    const { records } = seeded ?? {}
-    if (seeded !== undefined && records?.digest === digest && records?.isComplete !== false)
-      loaded.add(name)
-    // The library of release 0.10.0 recorded nothing but the configs of a clone.
-    const isOlder = history.olderTopicIds.includes(metadata.topicsByName.get(name)!.id)
-    const lag = metadata.configs(ConfigResourceType.TOPIC, name).get('min.compaction.lag.ms')
-    if (seeded === undefined && isOlder && lag === FOREVER) loaded.add(name)
+    if (hasHadRecords(running, name) && isLoaded(name, digest)) loaded.add(name)
   }
   return loaded
 }

@@ -43,6 +43,12 @@ export interface KeptTopic {
   settings: CleanupSettings[]
 }
 
+export interface AddedClone {
+  readonly topic: string
+  readonly topicId: string | undefined
+  readonly digest: string | undefined
+}
+
 /** The effects of all tracked seeds on a data directory. */
 export interface SeedHistory {
   /** The topics that had records before the history began. A seed may have written them. */
@@ -53,6 +59,8 @@ export interface SeedHistory {
   isManaged?: boolean | undefined
   /** By topic ID. */
   kept?: Record<string, KeptTopic> | undefined
+  /** The topics of the clones that a running broker has loaded. They are no part of a start's seeds. */
+  addedClones?: AddedClone[] | undefined
   readonly topics: Map<string, SeededTopic>
   readonly subjects: Map<string, SeededSubject>
   /** The digest of the seed that created each group. */
@@ -114,12 +122,9 @@ export class SeedRecord {
 
   #parse(json: string): SeedHistory {
     try {
-      const { olderTopicIds, cleanup, isManaged, kept, topics, subjects, groups } = JSON.parse(json)
+      const { topics, subjects, groups, ...others } = JSON.parse(json)
       return {
-        olderTopicIds,
-        cleanup,
-        isManaged,
-        kept,
+        ...others,
         topics: new Map(topics),
         subjects: new Map(subjects),
         groups: new Map(groups),

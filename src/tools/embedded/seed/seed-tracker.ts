@@ -132,6 +132,9 @@ export function openHistory(record: SeedRecord, running: LocalBrokers): SeedHist
     const configs = metadata.configs(ConfigResourceType.TOPIC, name)
     topic.configs = topic.configs.filter(([key, value]) => configs.get(key) === value)
   }
+  record.history.addedClones &&= record.history.addedClones.filter(
+    ({ topic, topicId }) => metadata.topicsByName.get(topic)?.id === topicId,
+  )
   return record.history
 }
 
@@ -157,12 +160,16 @@ export function installSeedRecord(
   const record = new SeedRecord(running)
   const given = new SeedRecord(running, text)
   const { topics, subjects, groups } = given.history!
+  const idOf = (name: string) => running.services.metadata.topicsByName.get(name)?.id
+  const addedClones = given.history!.addedClones?.map((each) => {
+    return { ...each, topicId: idOf(each.topic) }
+  })
   for (const [name, topic] of topics) {
-    topic.id = running.services.metadata.topicsByName.get(name)?.id
+    topic.id = idOf(name)
     topic.projectConfigs ??= record.history?.topics.get(name)?.projectConfigs ?? []
   }
   const history = openHistory(record, running)
-  record.history = { ...history, topics, groups, ...(!keepsSchemas && { subjects }) }
+  record.history = { ...history, topics, groups, addedClones, ...(!keepsSchemas && { subjects }) }
   if (!keepsSchemas) record.subjects = given.subjects
   record.save()
 }

@@ -11,6 +11,20 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ProjectTest {
   @Test
+  void aCloneWithSchemasEnablesTheRegistry(@TempDir Path clone) throws IOException {
+    String text =
+        """
+        {"format": "samsa-clone", "version": 1, "createdAt": "", "topics": [], "groups": [],
+        "subjects": [{"name": "a-value", "compatibility": "NONE", "versions": [
+        {"version": 1, "id": 7, "schemaType": "AVRO", "schema": "\\"int\\"", "references": []}]}]}
+        """;
+    Files.writeString(clone.resolve("clone.json"), text);
+    try (Samsa samsa = new Samsa().seed(clone).start()) {
+      assertNotNull(samsa.schemaRegistryUrl());
+    }
+  }
+
+  @Test
   void usesAProjectFile(@TempDir Path directory) throws IOException {
     String text =
         "{ profile: ci, tls: true, users: { ada: secret }, schemaRegistry: true, seed: { topics: { own: { records: [{ value: a }] } } } }";

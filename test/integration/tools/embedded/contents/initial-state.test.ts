@@ -1,0 +1,205 @@
+// A clone is the initial state, and an image brings its own replicas, clean-up and seed digests.
+import t, { type Test } from 'tap'
+import { type RunningBroker, startBroker, startCluster } from '../../../../../src/index.js'
+import { parseCommandLine } from '../../../../../src/tools/cli/program.js'
+import { RemoteSchemas } from '../../../../../src/tools/schema-registry/remote-schemas.js'
+import { assertMatch } from '../../../../support/assert-match.js'
+import { clientOf, producerOf } from '../../../../support/clients/kafkajs.js'
+import { temporaryDirectory } from '../../../../support/teardown.js'
+
+const CLONE = 'test/golden/clone-v1'
+const USER = { type: 'record', name: 'User', fields: [{ name: 'name', type: 'string' }] }
+const PROJECT = {
+  schemas: {
+    'shop.orders-value': { versions: [{ schema: '"int"' }] },
+    'users-value': { versions: [{ schema: USER, id: 42 }] },
+  },
+  topics: {
+    'shop.orders': { partitions: 5, configs: { 'retention.ms': 60_000 }, records: [{ value: 1 }] },
+    users: { records: [{ value: { name: 'seeded' } }] },
+  },
+  groups: {
+    billing: { offsets: { 'shop.orders': { 0: 0 } } },
+    audit: { offsets: { 'shop.orders': { 4: 0 }, users: 1 } },
+    search: { offsets: { 'shop.orders': { 0: 1 } } },
+  },
+}
+
+type Brokers = Pick<RunningBroker, 'topic' | 'group' | 'groups' | 'schemaRegistry'>
+
+async function start(t: Test, options: Parameters<typeof startBroker>[0]) {
+  const broker = await startBroker(options)
+  t.teardown(() => broker.close())
+  return broker
+}
+
+const valuesOf = async (broker: Brokers, topic: string) =>
+  (await broker.topic(topic).records()).map(({ value }) => value)
+
+const offsetsOf = async (broker: Brokers) =>
+  (await broker.topic('shop.orders').records({ partition: 0 })).map(({ offset }) => offset)
+
+async function checkMerged(t: Test, broker: Brokers) {
+  t.strictSame(await offsetsOf(broker), [2, 3, 7])
+  t.equal(broker.topic('shop.orders').partitions().length, 2)
+  t.strictSame(await broker.groups(), ['audit', 'billing'])
+  assertMatch(t, await broker.group('billing').offsets(), [{ offset: 2, metadata: 'note' }])
+  assertMatch(t, await broker.group('audit').offsets(), [{ topic: 'users', offset: 1 }])
+  const schemas = new RemoteSchemas(broker.schemaRegistry!.url)
+  t.equal((await schemas.version('shop.orders-value', 2)).id, 42)
+  t.not((await schemas.version('users-value', 1)).id, 42)
+  t.match(JSON.stringify(await valuesOf(broker, 'users')), /seeded/)
+}
+
+t.test('a startup clone wins in any order, and the other seeds supply the rest', async (t) => {
+  for (const seed of [
+    [PROJECT, CLONE],
+    [CLONE, PROJECT],
+  ]) {
+    const warnings: string[] = []
+    const ignore = () => {}
+    const warn = (_: object, message: string) => warnings.push(message)
+    const logger = { debug: ignore, info: ignore, warn, error: ignore }
+    const options = { seed, directory: temporaryDirectory(t), logger }
+    const first = await startBroker(options)
+    await checkMerged(t, first)
+    await first.close()
+    const replaced = /replaces this seed's topic shop.orders, group billing and subject shop/
+    assertMatch(t, warnings, seed[0] === CLONE ? [replaced] : [])
+    const restarted = await start(t, options)
+    await checkMerged(t, restarted)
+    await restarted.reset()
+    await checkMerged(t, restarted)
+  }
+})
+
+t.test('a clone wins on a running broker that has only seeds, as in the kits', async (t) => {
+  const broker = await start(t, { controlPort: 0 })
+  await broker.seed(PROJECT)
+  const scope = await broker.beginTest()
+  await broker.seed(CLONE)
+  await checkMerged(t, broker)
+  await broker.reset()
+  await checkMerged(t, broker)
+  const health = await (await fetch(`${broker.controlUrl}/health`)).json()
+  t.match(health, { schemaRegistryUrl: broker.schemaRegistry!.url })
+  const { isolated } = broker as never as {
+    isolated: { start(): number; running: Map<number, Brokers> }
+  }
+  await checkMerged(t, isolated.running.get(await isolated.start())!)
+  await scope.end()
+  await broker.reset()
+  t.equal(broker.topic('shop.orders').partitions().length, 5)
+})
+
+t.test("a clone never replaces a client's records, also after a later seed", async (t) => {
+  const broker = await start(t, { seed: { topics: { 'shop.orders': {} } }, schemaRegistry: false })
+  await broker.topic('shop.orders').produce('mine')
+  await broker.seed({})
+  await t.rejects(broker.seed(CLONE), /has had other records/)
+  t.strictSame(await valuesOf(broker, 'shop.orders'), ['mine'])
+})
+
+t.test("a later seed adds records, but keeps the clone's clean-up", async (t) => {
+  const broker = await start(t, { seed: CLONE, clock: 'virtual' })
+  const records = [{ partition: 0, value: Buffer.from('added') }]
+  const configs = { 'retention.ms': 60_000 }
+  await broker.seed({ topics: { 'shop.orders': { partitions: 3, configs, records } } })
+  await broker.clock.advance('1h')
+  t.strictSame(await offsetsOf(broker), [2, 3, 7, 8])
+})
+
+t.test('a clone enables the registry in a container, unless it is turned off', async (t) => {
+  t.match(await parseCommandLine(['start', '--container', '--seed', CLONE]), {
+    args: { schemaRegistryPort: 8081 },
+  })
+  const broker = await start(t, { schemaRegistry: false })
+  await broker.seed(CLONE)
+  t.equal(broker.schemaRegistry, undefined)
+})
+
+t.test('a directory refuses another clone, and an unrelated trimmed topic', async (t) => {
+  const directory = temporaryDirectory(t)
+  const first = await startBroker({ directory })
+  await first.createTopic('shop.orders', { partitions: 2, configs: { 'retention.ms': 1 } })
+  for (const partition of [0, 1])
+    await first.topic('shop.orders').produceAll(Array(20).fill({ partition, value: 'unrelated' }))
+  await first.reset({ keepTopics: true })
+  await first.close()
+  await t.rejects(startBroker({ directory, seed: CLONE }), /has had other records/)
+  t.strictSame(await (await start(t, { directory })).groups(), [])
+})
+
+t.test('a start recognizes the clone that a running broker has loaded', async (t) => {
+  const directory = temporaryDirectory(t)
+  const first = await startBroker({ directory })
+  await first.seed(CLONE)
+  await first.reset()
+  await first.topic('shop.orders').produce({ partition: 0, value: Buffer.from('later') })
+  await first.close()
+  t.strictSame(await offsetsOf(await start(t, { directory, seed: CLONE })), [2, 3, 7, 8])
+})
+
+t.test('a reset that keeps the topics uses the ids of the existing schemas', async (t) => {
+  const directory = temporaryDirectory(t)
+  const users = { 'users-value': { versions: [{ schema: USER }] } }
+  const topics = { users: PROJECT.topics.users }
+  await (await startBroker({ directory, seed: { schemas: users, topics } })).close()
+  const schemas = { 'added-value': { versions: [{ schema: '"long"' }] }, ...users }
+  const broker = await start(t, { directory, seed: { schemas, topics } })
+  const ids = []
+  for (const keepTopics of [true, false, true]) {
+    await broker.reset({ keepTopics })
+    const [record] = await broker.topic('users').records()
+    ids.push(Buffer.from(record!.valueBytes!).readInt32BE(1))
+  }
+  t.strictSame(ids, [1, 2, 2])
+})
+
+t.test('replication factors are kept, as far as there are brokers', async (t) => {
+  await using cluster = await startCluster({ brokers: 3, controlPort: 0 })
+  for (const replicas of [1, 2, 3]) await cluster.createTopic(`r${replicas}`, { replicas })
+  const factors = (brokers: Pick<Brokers, 'topic'>) =>
+    ['r1', 'r2', 'r3'].map((name) => brokers.topic(name).partitions()[0]!.replicas.length)
+  const snapshot = await cluster.snapshot()
+  await cluster.restore(snapshot)
+  t.strictSame(factors(cluster), [1, 2, 3])
+  await cluster.reset()
+  await cluster.undoReset()
+  t.strictSame(factors(cluster), [1, 2, 3])
+  const single = await start(t, {})
+  await single.restore(snapshot)
+  t.strictSame(factors(single), [1, 1, 1])
+})
+
+t.test("a broker's stricter defaults delete no restored record", async (t) => {
+  const source = await start(t, { config: { 'log.retention.ms': '-1' } })
+  for (const value of ['a', 'b'])
+    await source.topic('old').produce({ key: 'k', value, timestamp: 1 })
+  const snapshot = await source.snapshot()
+  for (const policy of ['delete', 'compact']) {
+    const config = { 'log.retention.ms': '1000', 'log.cleanup.policy': policy }
+    const broker = await start(t, { config, clock: 'virtual' })
+    await broker.restore(snapshot)
+    await broker.clock.advance('8d')
+    await broker.topic('old').produce({ key: 'other', value: 'c' })
+    await broker.clock.advance('1h')
+    t.strictSame(await valuesOf(broker, 'old'), ['a', 'b', 'c'], policy)
+  }
+})
+
+t.test('a snapshot has a transaction whose commit has just been acknowledged', async (t) => {
+  await using cluster = await startCluster({
+    brokers: 3,
+    seed: { topics: { a: { partitions: 3 } } },
+  })
+  const producer = producerOf(clientOf(cluster.bootstrapServers), { transactionalId: 'id' })
+  await producer.connect()
+  t.teardown(() => producer.disconnect())
+  const transaction = await producer.transaction()
+  const messages = [0, 1, 2].map((partition) => ({ partition, value: 'paid' }))
+  await transaction.send({ topic: 'a', messages })
+  await transaction.commit()
+  await cluster.restore(await cluster.snapshot())
+  t.strictSame(await valuesOf(cluster, 'a'), ['paid', 'paid', 'paid'])
+})
