@@ -17,6 +17,7 @@ export const RELEASES = [
   '40efbe9c',
   'ab920cd2',
   'aff6a86e',
+  'ef700e36',
 ] as const
 export type Release = (typeof RELEASES)[number]
 
