@@ -5,6 +5,8 @@ import { kafkaEnvironment, toolEnvironment } from './tools.mjs'
 
 /** Tests that do not need the bundled CLI. */
 const IN_PROCESS = ['unit', 'integration', 'simulation', 'tidy', 'runner', 'compat/kafkajs']
+/** The exceptions in those folders. */
+const WITH_COMMAND = ['simulation/histories']
 /** Tests in which npm may contact its registry. */
 const WITH_NPM = [
   'packaging',
@@ -20,7 +22,7 @@ export const isAmong = (paths, file) =>
     (path) => file.startsWith(`build/test/${path}/`) || file === `build/test/${path}.test.js`,
   )
 
-export const needsCommand = (file) => !isAmong(IN_PROCESS, file)
+export const needsCommand = (file) => !isAmong(IN_PROCESS, file) || isAmong(WITH_COMMAND, file)
 export const runsNpm = (file) => isAmong(WITH_NPM, file)
 
 /** Returns the length of the part's path that has the file, or 0. */

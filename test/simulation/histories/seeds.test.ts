@@ -1,0 +1,41 @@
+import t from 'tap'
+import { selectSeeds } from '../../support/seed-ranges.js'
+import { ciOrSoak } from '../../support/soak.js'
+import { runHistory, STEP_NAMES } from './history.js'
+import { createTemplates } from './templates.js'
+
+const EVENTS = [
+  ...STEP_NAMES,
+  ...['broker', 'cluster'].flatMap((kind) => [`${kind} in memory`, `${kind} in a directory`]),
+  ...['start', 'reset', 'restore', 'undo'].map((operation) => `interrupted ${operation}`),
+  'start with a clone',
+  'refused clone',
+]
+
+const { source, ranges } = selectSeeds({
+  name: 'histories',
+  fixed: [[1, ciOrSoak(25, 1000)]],
+  daily: [{ count: 500 }],
+})
+const [from, to] = ranges[0]!
+const omitted = process.env.HISTORY_OMIT?.split(',').map(Number)
+
+const templates = await createTemplates(t)
+
+t.test(`no acknowledged record is lost, seeds ${from} to ${to}`, async (t) => {
+  const seen = new Set<string>()
+  for (let seed = from; seed <= to; seed++) {
+    try {
+      for (const event of await runHistory(seed, templates, omitted)) seen.add(event)
+      t.pass(`seed ${seed}`)
+    } catch (error) {
+      t.fail(`seed ${seed}`, { steps: (error as Error).message })
+    }
+  }
+  if (source !== 'fixed') return
+  t.strictSame(
+    EVENTS.filter((name) => !seen.has(name)),
+    [],
+    'the seeds include every event',
+  )
+})
