@@ -1,5 +1,6 @@
 // Writes an image's batches to the logs at their own offsets.
 
+import type { ReplicaManager } from '../../../broker/replica-manager.js'
 import {
   baseOffset,
   batchesOf,
@@ -34,6 +35,11 @@ export async function writeRecords(running: LocalBrokers, { topics }: Image): Pr
   )
   for (const copy of copies) await append(running, copy)
   await Promise.all(copies.map((copy) => commit(running, copy)))
+  if (running.services.disk.isMemoryStore) return
+  const trimmed = copies.filter(({ logStartOffset }) => logStartOffset > 0)
+  if (trimmed.length === 0) return
+  await Promise.all(trimmed.map((copy) => waitForFollowersToTrim(running, copy)))
+  await Promise.all(running.each.map(({ logs }) => logs.checkpointStartOffsets()))
 }
 
 /** Records keep their offsets and timestamps, and get the new leader epoch. */
@@ -82,12 +88,31 @@ function runsForOneSegment(batches: Buffer): Buffer[] {
 async function commit(running: LocalBrokers, copy: PartitionCopy): Promise<void> {
   const partition = running.partition(copy.topic, copy.partition)
   const { log } = partition
-  const { replicas } = running.each.find(
-    ({ logs }) => logs.log(copy.topic, copy.partition) === log,
-  )!
+  const replicas = leadersReplicas(running, copy)
   // Ignore a timeout, so that a cluster that a test has left broken can still be reset.
   await new Promise((resolve) => {
     replicas.whenCommitted(partition, log.logEndOffset, REPLICATION_TIMEOUT_MS, resolve)
   })
   if (copy.logStartOffset > log.logStartOffset) log.advanceLogStartOffset(copy.logStartOffset)
+}
+
+async function waitForFollowersToTrim(running: LocalBrokers, copy: PartitionCopy): Promise<void> {
+  const partition = running.partition(copy.topic, copy.partition)
+  const isTrimmed = (): boolean => partition.leadership.lowWatermark >= copy.logStartOffset
+  await new Promise((resolve) => {
+    leadersReplicas(running, copy).whenReached(
+      partition,
+      isTrimmed,
+      REPLICATION_TIMEOUT_MS,
+      resolve,
+    )
+  })
+}
+
+function leadersReplicas(
+  running: LocalBrokers,
+  { topic, partition }: PartitionCopy,
+): ReplicaManager {
+  const log = running.log(topic, partition)
+  return running.each.find(({ logs }) => logs.log(topic, partition) === log)!.replicas
 }

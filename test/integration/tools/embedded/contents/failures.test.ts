@@ -217,7 +217,7 @@ t.test('a failed start leaves no records of its seeds', async (t) => {
 t.test('only free space limits an undo', async (t) => {
   const records = Array.from({ length: 60 }, () => ({ value: 'x'.repeat(100_000) }))
   const inMemory = await ControlFixture.start(t, { memoryBytes: 16 * 1024 * 1024 })
-  await inMemory.broker.topic('large').produceAll(records)
+  await inMemory.broker.topic('large').produce(...records)
   t.match(await inMemory.post('/reset'), { undo: 'kept' })
   await inMemory.broker.undoReset()
   t.equal(await inMemory.broker.topic('large').count(), 60)
@@ -226,7 +226,7 @@ t.test('only free space limits an undo', async (t) => {
   const { broker } = control
   await broker.createTopic('small')
   t.match(await control.post('/reset'), { topics: ['small'], undo: 'kept' })
-  await broker.topic('large').produceAll(records)
+  await broker.topic('large').produce(...records)
   diskOf(broker).space = () => ({ totalBytes: 1e9, usableBytes: 1e6 })
   const codeOfUndo = async () => (await control.request('POST', '/reset/undo')).body.error.code
   t.equal(await codeOfUndo(), 'TOO_MUCH_TO_KEEP')

@@ -123,7 +123,7 @@ t.test('a directory refuses another clone, and an unrelated trimmed topic', asyn
   const first = await startBroker({ directory })
   await first.createTopic('shop.orders', { partitions: 2, configs: { 'retention.ms': 1 } })
   for (const partition of [0, 1])
-    await first.topic('shop.orders').produceAll(Array(20).fill({ partition, value: 'unrelated' }))
+    await first.topic('shop.orders').produce(...Array(20).fill({ partition, value: 'unrelated' }))
   await first.reset({ keepTopics: true })
   await first.close()
   await t.rejects(startBroker({ directory, seed: CLONE }), /has had other records/)
