@@ -6,6 +6,7 @@ import type { LocalBrokers } from '../../diagnostics/local-broker.js'
 import { LazyRegistry } from '../../schema-registry/lazy-registry.js'
 import type { SchemaRegistry } from '../../schema-registry/registry.js'
 import { stricterConfigs } from './cleanup-settings.js'
+import { withClonesFirst } from './clone-precedence.js'
 import { DeclaredState, type DeclaredTopic } from './declared-state.js'
 import type { LoadedSeed } from './loaded-seed.js'
 import { ALL_CONTEXTS } from './schema-seed.js'
@@ -48,7 +49,7 @@ export class SeedComparison {
     private readonly running: () => LocalBrokers,
     seeds: readonly LoadedSeed[],
   ) {
-    this.#declared = new DeclaredState(seeds)
+    this.#declared = new DeclaredState(withClonesFirst(seeds).seeds)
   }
 
   /** Completes the history of a broker that has just applied these tracked seeds. */
