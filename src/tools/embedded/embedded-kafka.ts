@@ -4,9 +4,7 @@ import type { HttpHandler } from '../../env/net/http.js'
 import { callWithin } from '../../env/time/call-within.js'
 import { type Clock, withTimeout } from '../../env/time/clock.js'
 import type { StallWatch } from '../../env/time/stall-watch.js'
-import { ConfigResourceType } from '../../metadata/config/resource.js'
 import type { MetadataImage } from '../../metadata/image.js'
-import type { BrokerServer } from '../../node/broker-server.js'
 import { KafkaError } from '../../protocol/errors.js'
 import type { ProduceRequest } from '../../protocol/schema/produce.js'
 import { Mutex } from '../../util/mutex.js'
@@ -42,6 +40,7 @@ import type {
   ProcessedOptions,
   WaitOptions,
 } from './api/expectations.js'
+import { openRegistry } from './api/open-registry.js'
 import { ProcessingWaits } from './api/processing-waits.js'
 import type {
   ResetOptions,
@@ -60,11 +59,9 @@ import { RESET_MODES, TestScopes } from './api/test-scopes.js'
 import { TestTopic } from './api/test-topic.js'
 import { TestWarnings, type Warnings } from './api/test-warnings.js'
 import { IncompleteResultError } from './checks/incomplete-result-error.js'
-import type { SeededImage } from './contents/baseline.js'
 import type { ConsoleLoader, ControlContext } from './control/context.js'
 import { type ControlServer, openControlServer } from './control/control-server.js'
 import type { FaultSpec } from './faults/fault-spec.js'
-import type { Image } from './image/image.js'
 import type { BrokerSnapshot } from './image/snapshot.js'
 import type { BrokerNode } from './nodes/broker-node.js'
 import type { Instruments } from './nodes/instruments.js'
@@ -166,7 +163,10 @@ export abstract class EmbeddedKafka implements RunningBrokers {
       clocks,
       registry: () => parts.instruments.schemas.get(),
       cleanupHold: parts.nodes[0]!.cleanupHold,
-      loadInScratch: (seeds, initial) => this.#loadInScratch(seeds, initial),
+      startScratch: async (settings) => {
+        const scratch = await this.startScratch(settings)
+        return { content: scratch.content, close: () => scratch.close() }
+      },
       isUsable: () => parts.failure === undefined && parts.nodes.some(({ isRunning }) => isRunning),
       isTested: () => parts.instruments.isAttached,
       isInMemory: parts.nodes[0]!.disk.isMemoryStore,
@@ -442,23 +442,6 @@ export abstract class EmbeddedKafka implements RunningBrokers {
     if (hasClonedSchemas(seed) && this.#allowsRegistry && this.#closing === undefined)
       this.registry ??= await openRegistry({ schemaRegistry: true }, this.#parts, {})
     return warnings
-  }
-
-  async #loadInScratch(
-    seeds: readonly LoadedSeed[],
-    initial: Image,
-  ): Promise<SeededImage<BrokerSnapshot>> {
-    const { metadata, config } = this.#parts.running.services
-    const retentionMs = config.topicConfig(new Map()).text('retention.ms')!
-    const scratch = await this.startScratch([
-      ...metadata.configs(ConfigResourceType.BROKER, ''),
-      ['log.retention.ms', retentionMs],
-    ])
-    try {
-      return await scratch.content.loadAsScratch(seeds, initial)
-    } finally {
-      await scratch.close()
-    }
   }
 
   /** Starts temporary in-memory brokers with the settings of these, and with further ones. */
@@ -783,35 +766,4 @@ export abstract class EmbeddedKafka implements RunningBrokers {
 
 export function seedsOf({ seed = [] }: BrokerOptions): readonly (Seed | string)[] {
   return Array.isArray(seed) ? seed : [seed as Seed | string]
-}
-
-/**
- * Opens the schema registry's port if the options enable it. Otherwise its code is not loaded.
- * @throws Error with a user-facing message
- */
-async function openRegistry(
-  { schemaRegistry }: BrokerOptions,
-  parts: TestParts,
-  reach: RegistryReach,
-): Promise<RegistryServer | undefined> {
-  if (schemaRegistry === undefined || schemaRegistry === false) return undefined
-  const { RegistryServer } = await import('../schema-registry/http/registry-server.js')
-  const { schemas, logger, aroundRegistry } = parts.instruments
-  const server = await RegistryServer.open({
-    port: (schemaRegistry === true ? undefined : schemaRegistry.port) ?? 0,
-    ...reach,
-    registry: schemas,
-    server: () => runningServer(parts),
-    logger,
-  })
-  server.around = aroundRegistry
-  server.observer = parts.nodes[0]!.history.registry
-  return server
-}
-
-/** Returns any running broker. @throws NotRunningError */
-function runningServer({ nodes }: TestParts): BrokerServer {
-  const node = nodes.find(({ isRunning }) => isRunning)
-  if (node === undefined) throw new NotRunningError()
-  return node.running.server
 }

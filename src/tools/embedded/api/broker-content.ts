@@ -1,3 +1,4 @@
+import { ConfigResourceType } from '../../../metadata/config/resource.js'
 import { Admin } from '../../admin/admin.js'
 import { groupIds } from '../../admin/inspect/groups.js'
 import type { ClientHistory } from '../../diagnostics/history/client-history.js'
@@ -65,13 +66,19 @@ export interface BrokerContentOptions {
   readonly clocks: MovableClocks
   readonly registry: () => Promise<SchemaRegistry>
   readonly cleanupHold: CleanupHold | undefined
-  readonly loadInScratch: ScratchLoader
+  /** Starts temporary in-memory brokers with the settings of these, and with further ones. */
+  readonly startScratch: (settings: readonly [string, string][]) => Promise<Scratch>
   /** Whether the brokers run, and have not failed. */
   readonly isUsable: () => boolean
   /** Whether a test uses the broker, so that resets are frequent. */
   readonly isTested: () => boolean
   /** Whether `memoryBytes` already limits the data. */
   readonly isInMemory: boolean
+}
+
+interface Scratch {
+  readonly content: BrokerContent
+  close(): Promise<void>
 }
 
 /** Returns warnings. */
@@ -153,7 +160,7 @@ export class BrokerContent {
 
   /** Applies the startup seeds (see {@link SeedLoader.begin}). A reset restores them, without the data of earlier runs. */
   async begin(seeds: readonly LoadedSeed[]): Promise<void> {
-    const { running, gate, topics, isTested, loadInScratch } = this.options
+    const { running, gate, topics, isTested } = this.options
     await this.#removeUnfinishedChanges()
     // Keep the configs of a new cluster: Kafka features depend on some of them (KIP-966).
     const image = { ...EMPTY_IMAGE, configs: resourceConfigs(running().services.metadata) }
@@ -163,7 +170,9 @@ export class BrokerContent {
       // A copy of the new contents makes the first reset faster.
       const mayCopy = isTested() && topics().length === 0
       const { copy } = await gate.closedDuring(() => this.#seedAtStartup(seeds, mayCopy))
-      const contents = copy ? this.#baseline.contents : imageOfSeeds(running, seeds, loadInScratch)
+      const contents = copy
+        ? this.#baseline.contents
+        : imageOfSeeds(running, seeds, this.#loadInScratch)
       this.#baseline = { ...this.#baseline, contents, seeds }
     }
     this.#hasBegun = true
@@ -176,7 +185,8 @@ export class BrokerContent {
       await removeUnfinishedLoad(target)
       return
     }
-    for (const { disk, path } of contentDirectories(target.running)) cancelRollback(disk, path)
+    for (const { disk, path } of contentDirectories(target.running))
+      cancelRollback(disk, path, target.running.services.logger)
   }
 
   async #seedAtStartup(given: readonly LoadedSeed[], mayCopy: boolean): Promise<SeedResult> {
@@ -193,14 +203,19 @@ export class BrokerContent {
     return result
   }
 
-  /** Loads startup seeds into this temporary broker, for another one. */
-  async loadAsScratch(
-    seeds: readonly LoadedSeed[],
-    initial: Image,
-  ): Promise<SeededImage<BrokerSnapshot>> {
-    await install(this.#target(), initial, 'add')
-    const { copy } = await this.#seedAtStartup(seeds, true)
-    return { image: copy!, open: this.#baseline.open }
+  readonly #loadInScratch: ScratchLoader = async (seeds, initial) => {
+    const { metadata, config } = this.options.running().services
+    const scratch = await this.options.startScratch([
+      ...metadata.configs(ConfigResourceType.BROKER, ''),
+      ['log.retention.ms', config.topicConfig(new Map()).text('retention.ms')!],
+    ])
+    try {
+      await install(scratch.content.#target(), initial, 'add')
+      const { copy } = await scratch.content.#seedAtStartup(seeds, true)
+      return { image: copy!, open: scratch.content.#baseline.open }
+    } finally {
+      await scratch.close()
+    }
   }
 
   /** Loads another broker's seeded state, and makes it the reset baseline. */
@@ -246,7 +261,8 @@ export class BrokerContent {
   }
 
   #addSeed(given: LoadedSeed): Promise<readonly string[]> {
-    const { seed, warnings } = withoutClonedSettings(given, this.#baseline.clonedTopics)
+    const cloned = this.options.topics().filter((name) => this.#baseline.clonedTopics.has(name))
+    const { seed, warnings } = withoutClonedSettings(given, new Set(cloned))
     return this.options.gate.closedAfter(
       () => this.#loader().readAhead(seed),
       (read) =>
@@ -267,7 +283,7 @@ export class BrokerContent {
   /** A clone is the initial state, so the earlier seeds are loaded again after it if they are in its way. */
   async #addClone(seed: ClonedSeed): Promise<readonly string[]> {
     const { addClone, findConflict } = await import('../contents/load-clone.js')
-    const { running, topics, loadInScratch } = this.options
+    const { running, topics } = this.options
     const target = this.#target()
     const earlier = await this.#onlySeeds()
     if (earlier === undefined || (await findConflict(target, seed)) === undefined) {
@@ -277,7 +293,7 @@ export class BrokerContent {
       })
     }
     const seeds = [...earlier, seed]
-    const contents = imageOfSeeds(running, seeds, loadInScratch)
+    const contents = imageOfSeeds(running, seeds, this.#loadInScratch)
     const seeded = await contents(false)
     await this.#installSeeded('seed', seeded, 'replace')
     const createdTopics = new Set([...this.#baseline.createdTopics, ...topics()])
@@ -309,16 +325,13 @@ export class BrokerContent {
   }
 
   async #restoreBaseline({ keepTopics = false }: ResetOptions): Promise<RestoreResult> {
-    const replaced = await this.options.gate.closedAfter(
-      () =>
-        this.#baseline.contents(keepTopics).catch((error: unknown) => {
-          throw unchangedError('reset', error)
-        }),
-      async (contents) => {
-        if (keepTopics) await this.deleteDiscardedTopics()
-        return this.#installSeeded('reset', contents, keepTopics ? 'keep-topics' : 'replace')
-      },
-    )
+    const replaced = await this.options.gate.closedDuring(async () => {
+      const contents = await this.#baseline.contents(keepTopics).catch((error: unknown) => {
+        throw unchangedError('reset', error)
+      })
+      if (keepTopics) await this.deleteDiscardedTopics()
+      return this.#installSeeded('reset', contents, keepTopics ? 'keep-topics' : 'replace')
+    })
     this.#discardedTopics = []
     this.#dueReset = undefined
     return replaced

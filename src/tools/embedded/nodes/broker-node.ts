@@ -232,7 +232,7 @@ export class BrokerNode {
     for (const { path, offline } of server.services.logs.directories) {
       if (offline) continue
       protectUndoFiles(options.disk, path, logger)
-      if (this.#hasRun) cancelRollback(options.disk, path)
+      if (this.#hasRun) cancelRollback(options.disk, path, logger)
     }
     this.#hasRun = true
     // A listener on all interfaces may be behind a forwarded port, so its local address is not reliable.

@@ -29,7 +29,7 @@ export function protectUndoFiles(disk: Disk, directory: string, logger: Logger):
  * before a reset become its undo.
  * @throws DiskError
  */
-export function cancelRollback(disk: Disk, directory: string): void {
+export function cancelRollback(disk: Disk, directory: string, logger: Logger): void {
   const pending = `${directory}/${PENDING_UNDO_FILE}`
   const loading = `${directory}/${LOADING_FILE}`
   const isPending = disk.stat(pending) !== undefined
@@ -37,6 +37,10 @@ export function cancelRollback(disk: Disk, directory: string): void {
   if (isPending) disk.rename(pending, `${directory}/${UNDO_FILE}`)
   disk.remove(loading)
   disk.syncDirectory(directory)
+  const message = isPending
+    ? 'A reset, restore or undo did not finish. To return to the earlier data, run samsa reset --undo'
+    : 'A seed did not finish loading, so its topics can be incomplete. Delete them, and load it again'
+  logger.warn({ startup: true }, message)
 }
 
 export interface ContentDirectory {
