@@ -67,7 +67,8 @@ t.test('only a stricter clean-up needs a confirmation', async (t) => {
   await click(page, 'Change anyway')
   await page.getByRole('row', { name: /^retention.ms 3600000/ }).waitFor()
 
-  const kv = await broker.createTopic('kv', { configs: { 'cleanup.policy': 'compact' } })
+  const configs = { 'cleanup.policy': 'compact', 'retention.ms': 604_800_000 }
+  const kv = await broker.createTopic('kv', { configs })
   await kv.produce({ key: 'a', value: 'b' })
   await go('topics/kv/configuration')
   await change('cleanup.policy')
