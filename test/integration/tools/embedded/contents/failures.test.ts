@@ -13,6 +13,7 @@ import t, { type Test } from 'tap'
 import { DiskError } from '../../../../../src/env/disk/disk.js'
 import { type RunningBroker, startBroker } from '../../../../../src/index.js'
 import type { FaultyDisk } from '../../../../../src/tools/embedded/faults/faulty-disk.js'
+import { assertMatch } from '../../../../support/assert-match.js'
 import { ControlFixture } from '../../../../support/harness/control/control-fixture.js'
 import { temporaryDirectory } from '../../../../support/teardown.js'
 
@@ -211,7 +212,7 @@ t.test('a failed start leaves no records of its seeds', async (t) => {
   await t.rejects(startBroker({ directory, seed: [first('old'), invalid] }), /retention.ms/)
   const broker = await start(t, { directory, seed: first('new') })
   t.strictSame(await valuesOf(broker, 'a'), ['new'])
-  t.match(await broker.group('g').offsets(), [{ offset: 1 }])
+  assertMatch(t, await broker.group('g').offsets(), [{ offset: 1 }])
 })
 
 t.test('only free space limits an undo', async (t) => {
@@ -225,7 +226,7 @@ t.test('only free space limits an undo', async (t) => {
   const control = await ControlFixture.start(t, { directory: temporaryDirectory(t) })
   const { broker } = control
   await broker.createTopic('small')
-  t.match(await control.post('/reset'), { topics: ['small'], undo: 'kept' })
+  assertMatch(t, await control.post('/reset'), { topics: ['small'], undo: 'kept' })
   await broker.topic('large').produce(...records)
   diskOf(broker).space = () => ({ totalBytes: 1e9, usableBytes: 1e6 })
   const codeOfUndo = async () => (await control.request('POST', '/reset/undo')).body.error.code
