@@ -34,7 +34,7 @@ export async function bundleCommand(root, outfile, noticesFile) {
     sourcesContent: false,
     bundle: true,
     platform: 'node',
-    target: 'node24',
+    target: 'node26',
     format: 'cjs',
     // A script in a single executable cannot use import().
     supported: { 'dynamic-import': false },

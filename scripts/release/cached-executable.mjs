@@ -28,7 +28,7 @@ export async function buildExecutable(platform, folder) {
       await bundleCommand(root, command, notices)
       await writePlaygroundAsset(root, folder)
     }
-    await makeExecutable(platform, command, folder, join(staging, name))
+    makeExecutable(platform, command, folder, join(staging, name))
     copyFileSync(notices, join(staging, NOTICES))
   })
   return {

@@ -1,17 +1,15 @@
 import { spawnSync } from 'node:child_process'
-import { chmodSync, copyFileSync, readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { chmodSync, copyFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { basename, join } from 'node:path'
 import { brotliCompressSync, constants, gzipSync } from 'node:zlib'
-import { inject } from 'postject'
 import { PLAYGROUND_ASSET } from '../build/playground-site.mjs'
 import { addonAssets, nodeBinary } from './binaries.mjs'
-import { addSegmentToFixups } from './macho-fixups.mjs'
+import { inlineLibatomic } from './elf-libatomic.mjs'
 import { sign } from './macho-signature.mjs'
 import { removeSignature } from './pe-signature.mjs'
+import { platforms } from './platforms.mjs'
 
-/** The marker that tells Node that it contains an injected script. */
-const FUSE = 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2'
-/** With Node 24's smaller default, the buffers of gzip and zstd cause frequent full garbage collections. */
+/** With a small old space, the buffers of gzip and zstd cause frequent full garbage collections. */
 const V8_OPTIONS = ['--initial-old-space-size=128']
 const here = import.meta.dirname
 const host = `${process.platform}-${process.arch}`
@@ -35,15 +33,21 @@ function makeCodeCache(name, binary, command, file) {
   if (name === host) run(binary, [...V8_OPTIONS, join(here, 'code-cache.cjs'), command, file])
 }
 
-/** Suppresses postject's warnings about the names of unused sections. */
-async function injectQuietly(...args) {
-  const { warn } = console
-  console.warn = () => {}
-  try {
-    await inject(...args)
-  } finally {
-    console.warn = warn
-  }
+/**
+ * Copies a platform's Node into `folder`, and prepares it to become the executable.
+ *
+ * @param {string} name a key of `platforms`
+ * @param {string} folder
+ * @returns {string} the path of the copy
+ */
+function prepareNode(name, folder) {
+  const path = join(folder, `${name}-${basename(nodeBinary(name))}`)
+  copyFileSync(nodeBinary(name), path)
+  chmodSync(path, 0o755)
+  if (name.startsWith('linux-')) inlineLibatomic(path)
+  // The build would leave a stale entry for the signature.
+  if (name.startsWith('win32-')) removeSignature(path)
+  return path
 }
 
 /**
@@ -53,8 +57,13 @@ async function injectQuietly(...args) {
  * @param command path of the bundle
  * @param folder for temporary files; it contains the playground's asset
  */
-export async function makeExecutable(name, command, folder, outfile) {
-  const binary = nodeBinary(name)
+export function makeExecutable(name, command, folder, outfile) {
+  if (!Object.hasOwn(platforms, host)) {
+    throw new Error(
+      `Cannot build an executable on ${host}. Use ${Object.keys(platforms).join(', ')}`,
+    )
+  }
+  const binary = prepareNode(name, folder)
   const codeCache = join(folder, `${name}.code-cache`)
   makeCodeCache(name, binary, command, codeCache)
   const compressed = (file, suffix, compress) => {
@@ -70,10 +79,10 @@ export async function makeExecutable(name, command, folder, outfile) {
       ? { 'command.js': command }
       : { 'command.js.gz': compressed(command, 'js.gz', gzipSync) }
   const configuration = join(folder, `${name}.json`)
-  const blob = join(folder, `${name}.blob`)
   const settings = {
     main: join(here, 'launcher.cjs'),
-    output: blob,
+    executable: binary,
+    output: outfile,
     disableExperimentalSEAWarning: true,
     execArgv: V8_OPTIONS,
     // NODE_OPTIONS is meant for the user's own Node and may name modules that are missing here.
@@ -87,16 +96,8 @@ export async function makeExecutable(name, command, folder, outfile) {
     },
   }
   writeFileSync(configuration, JSON.stringify(settings))
-  run(nodeBinary(host), ['--experimental-sea-config', configuration])
-  copyFileSync(binary, outfile)
+  run(name === host ? binary : nodeBinary(host), ['--build-sea', configuration])
+  rmSync(binary)
   chmodSync(outfile, 0o755)
-  if (name.startsWith('win32-')) removeSignature(outfile)
-  await injectQuietly(outfile, 'NODE_SEA_BLOB', readFileSync(blob), {
-    sentinelFuse: FUSE,
-    machoSegmentName: 'NODE_SEA',
-  })
-  if (name.startsWith('darwin-')) {
-    addSegmentToFixups(outfile)
-    sign(outfile, 'samsa')
-  }
+  if (name.startsWith('darwin-')) sign(outfile, 'samsa')
 }

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { chmodSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
-import { dirname } from 'node:path'
+import { dirname, resolve } from 'node:path'
 import { Kafka, logLevel } from 'kafkajs'
 import t, { type Test } from 'tap'
 import { skipUnlessLinux } from '../../support/platform.js'
@@ -11,10 +11,16 @@ import { until } from '../../support/until.js'
 import { runWithoutTap } from '../examples/package.js'
 import { allAddonsIn, loadedAddons, useAddons } from './addons.js'
 import { released } from './built.js'
+import { withoutLibatomic } from './libatomic.js'
 
-const BYTES_MAX = 150_000_000
-/** An environment without Node, other programs or tap's options. */
-const ISOLATED_ENV = { PATH: '/nowhere', NODE_OPTIONS: '', HOME: '/nowhere' }
+const BYTES_MAX = 190_000_000
+/** An environment without Node, libatomic, other programs or tap's options. */
+const ISOLATED_ENV = {
+  PATH: '/nowhere',
+  NODE_OPTIONS: '',
+  HOME: '/nowhere',
+  ...withoutLibatomic(t),
+}
 
 const executable = await released('executable')
 
@@ -62,6 +68,19 @@ t.test('the executable is one file of moderate size and reports the package vers
   })
   t.strictSame(readdirSync(cwd), [])
 })
+
+t.test(
+  'libatomic is hidden from these tests',
+  skipUnlessLinux('it is a Linux library'),
+  async (t) => {
+    const { nodeBinary } = await import(resolve('scripts/release/binaries.mjs'))
+    const unpatched: string = nodeBinary(`linux-${process.arch}`)
+    t.match(await run(unpatched, ['--version'], { env: ISOLATED_ENV }), {
+      code: 127,
+      stderr: /libatomic\.so\.1/,
+    })
+  },
+)
 
 t.test("the executable passes the release's smoke test", async (t) => {
   const args = ['scripts/release/smoke.mjs', 'executable', dirname(executable)]

@@ -9,6 +9,7 @@ import { temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
 import { allAddonsIn, loadedAddons, useAddons } from './addons.js'
 import { releasedFiles } from './built.js'
+import { withoutLibatomic } from './libatomic.js'
 
 const { LC_SEGMENT_64, loadCommands } = (await import(
   resolve('scripts/release/macho-file.mjs')
@@ -25,11 +26,7 @@ const LC_DYLD_CHAINED_FIXUPS = 0x80000034
 const HEADERS = {
   'linux-arm64': [
     [0, 0x464c457f],
-    [16, 0x00b70002],
-  ],
-  'darwin-x64': [
-    [0, 0xfeedfacf],
-    [4, 0x01000007],
+    [16, 0x00b70003],
   ],
   'darwin-arm64': [
     [0, 0xfeedfacf],
@@ -38,10 +35,10 @@ const HEADERS = {
   // Relative to the PE header, to which the DOS header points.
   'win32-x64': [
     [0, 0x00004550],
-    [4, 0x000a8664],
+    [4, 0x000b8664],
   ],
 } as const
-const BYTES_MAX = 150_000_000
+const BYTES_MAX = 190_000_000
 /** The fuse that makes Node run the embedded application. */
 const FUSE = 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2:1'
 
@@ -75,35 +72,34 @@ for (const [platform, headers] of Object.entries(HEADERS)) {
   )
 }
 
-for (const platform of ['darwin-x64', 'darwin-arm64']) {
-  t.test(`${platform}: macOS finds the fixups of every segment`, async (t) => {
-    const file = readFileSync(executableOf(platform))
-    const commands = [...loadCommands(file)]
-    const starts = commands
-      .filter(({ command }) => command === LC_SEGMENT_64)
-      .map(({ at }) => file.readBigUInt64LE(at + 24))
-    const { at } = commands.find(({ command }) => command === LC_DYLD_CHAINED_FIXUPS)!
-    const header = file.readUInt32LE(at + 8)
-    const table = header + file.readUInt32LE(header + 4)
-    t.equal(file.readUInt32LE(table), starts.length, 'segment count')
-    let found = 0
-    for (const [i, start] of starts.entries()) {
-      const entry = file.readUInt32LE(table + 4 + 4 * i)
-      if (entry === 0) continue
-      found++
-      // From the start of the program, which is the second segment.
-      t.equal(file.readBigUInt64LE(table + entry + 8), start - starts[1]!, `segment ${i}`)
-    }
-    t.equal(found, 2, 'those with data have fixups')
-  })
-}
+t.test('darwin-arm64: macOS finds the fixups of every segment', async (t) => {
+  const file = readFileSync(executableOf('darwin-arm64'))
+  const commands = [...loadCommands(file)]
+  const starts = commands
+    .filter(({ command }) => command === LC_SEGMENT_64)
+    .map(({ at }) => file.readBigUInt64LE(at + 24))
+  const { at } = commands.find(({ command }) => command === LC_DYLD_CHAINED_FIXUPS)!
+  const header = file.readUInt32LE(at + 8)
+  const table = header + file.readUInt32LE(header + 4)
+  t.equal(file.readUInt32LE(table), starts.length, 'segment count')
+  let found = 0
+  for (const [i, start] of starts.entries()) {
+    const entry = file.readUInt32LE(table + 4 + 4 * i)
+    if (entry === 0) continue
+    found++
+    // From the start of the program, which is the second segment.
+    t.equal(file.readBigUInt64LE(table + entry + 8), start - starts[1]!, `segment ${i}`)
+  }
+  t.equal(found, 2, 'those with data have fixups')
+})
 
-t.test('linux-arm64: a client produces and consumes', async (t) => {
+t.test('linux-arm64: a client produces and consumes, without libatomic', async (t) => {
   const executable = executableOf('linux-arm64')
   const env = {
     PATH: process.env.PATH,
     HOME: temporaryDirectory(t),
     QEMU_LD_PREFIX: '/usr/aarch64-linux-gnu',
+    ...withoutLibatomic(t),
   }
   const emulated = ['qemu-aarch64', executable]
   const options = ['start', '--memory', '--port', '0', '--log-level', 'warn']

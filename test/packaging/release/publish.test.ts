@@ -9,11 +9,10 @@ import { runWithoutTap } from '../examples/package.js'
 const { version } = JSON.parse(readFileSync('package.json', 'utf8'))
 const { pythonVersion } = await import(`${process.cwd()}/scripts/release/version.mjs`)
 const TAG = `v${version}`
-const PLATFORMS = ['linux-x64', 'linux-arm64', 'darwin-x64', 'darwin-arm64', 'win32-x64']
+const PLATFORMS = ['linux-x64', 'linux-arm64', 'darwin-arm64', 'win32-x64']
 const WHEEL_TAGS = [
   'manylinux_2_28_x86_64',
   'manylinux_2_28_aarch64',
-  'macosx_13_0_x86_64',
   'macosx_13_0_arm64',
   'win_amd64',
 ]

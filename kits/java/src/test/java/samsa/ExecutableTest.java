@@ -21,14 +21,14 @@ class ExecutableTest {
   @Test
   void platformsHaveTheNamesOfTheRelease() {
     assertEquals("linux-arm64", Executable.platform("Linux", "aarch64"));
-    assertEquals("darwin-x64", Executable.platform("Mac OS X", "x86_64"));
+    assertEquals("darwin-arm64", Executable.platform("Mac OS X", "aarch64"));
     assertEquals("win32-x64", Executable.platform("Windows 11", "amd64"));
   }
 
   @Test
   void linuxNeedsTheLoaderOfGlibc(@TempDir Path root) throws IOException {
     assertTrue(Executable.lacksGlibc("linux-x64", root));
-    assertFalse(Executable.lacksGlibc("darwin-x64", root));
+    assertFalse(Executable.lacksGlibc("darwin-arm64", root));
     Files.createFile(Files.createDirectory(root.resolve("lib64")).resolve("ld-linux-x86-64.so.2"));
     assertFalse(Executable.lacksGlibc("linux-x64", root));
   }
