@@ -41,6 +41,9 @@ runs:
       shell: bash
       run: |
         cd "$GITHUB_ACTION_PATH"
+        node scripts/action-node.mjs "$RUNNER_TEMP/samsa-node"
+        # Only this step's PATH changes. On Windows, pwd removes the drive's colon.
+        PATH=$(cd "$RUNNER_TEMP/samsa-node" && pwd):$PATH
         node scripts/install-build-packages.mjs
         node scripts/build.mjs
         npm pack --silent --pack-destination "$RUNNER_TEMP"
@@ -56,6 +59,7 @@ runs:
         SEED: ${{ inputs.seed }}
         ARGUMENTS: ${{ inputs.arguments }}
       run: |
+        PATH=$(cd "$RUNNER_TEMP/samsa-node" && pwd):$PATH
         samsa="$RUNNER_TEMP/samsa/node_modules/.bin/samsa"
         log="$RUNNER_TEMP/samsa.log"
         # The log can contain a token.

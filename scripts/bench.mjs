@@ -1,6 +1,7 @@
 // Bundles the benchmark and its load generator to build/bench/, then runs it with the given options.
 import { spawnSync } from 'node:child_process'
 import { build } from 'esbuild'
+import { NODE_TARGET } from './build/node-version.mjs'
 
 await build({
   entryPoints: {
@@ -15,7 +16,7 @@ await build({
   bundle: true,
   packages: 'external',
   platform: 'node',
-  target: 'node20',
+  target: NODE_TARGET,
   format: 'esm',
   logLevel: 'warning',
 })

@@ -1,8 +1,11 @@
 // Builds dist/, unless it is current. npm also runs this for `npm ci`, `npm pack` and `npx samsa`.
+import './build/exit-on-old-node.mjs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { buildIfChanged, productInputs } from './build/if-changed.mjs'
-import { buildPackage } from './build/package.mjs'
+
+// With static imports, old Node could fail to link these modules before the check runs.
+const { buildIfChanged, productInputs } = await import('./build/if-changed.mjs')
+const { buildPackage } = await import('./build/package.mjs')
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 

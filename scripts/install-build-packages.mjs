@@ -1,5 +1,6 @@
 // Installs the packages that a build needs, at their locked versions, unless the checkout has them.
 // Only Node's own modules may be imported here.
+import './build/exit-on-old-node.mjs'
 import { spawnSync } from 'node:child_process'
 import {
   cpSync,

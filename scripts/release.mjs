@@ -1,6 +1,7 @@
 // Usage: node scripts/release.mjs [--platform NAME]... [--out DIR] [--image NAME]... [--tag TAG] [PRODUCT]...
 // Builds the artifacts in docs/guides/development/install.md into release/ (default: all products for all platforms).
 // --tag first checks that this git tag matches the version, and that the changelog describes it.
+import './build/exit-on-old-node.mjs'
 import { spawnSync } from 'node:child_process'
 import {
   copyFileSync,

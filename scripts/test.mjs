@@ -18,19 +18,16 @@ import {
   runsNpm,
   selectFiles,
 } from './test/selection.mjs'
-import { describeMissingTool, missingTool, nodeBinary } from './test/tools.mjs'
+import { describeMissingTool, missingTool } from './test/tools.mjs'
 
 /** Many short processes share few cores, so V8's background threads cost more than they save. */
 const SHORT_LIVED = [
   '--min-semi-space-size=16',
   '--initial-old-space-size=512',
   '--single-threaded-gc',
-  ...(process.versions.node.startsWith('20.') ? ['--interrupt-budget=1000000'] : []),
 ]
-/** kafkajs 2.2 sets timers with negative delays, which Node 24 warns about. */
-const QUIET = process.allowedNodeEnvironmentFlags.has('--disable-warning')
-  ? ['--disable-warning=TimeoutNegativeWarning']
-  : []
+/** kafkajs 2.2 sets timers with negative delays, which Node warns about. */
+const QUIET = '--disable-warning=TimeoutNegativeWarning'
 const PROGRESS_MS = 15_000
 /** The total weight of concurrent parts. Most parts also wait, so it exceeds the number of cores. */
 const CAPACITY = Math.min(availableParallelism() + 1, 6)
@@ -166,8 +163,7 @@ async function runPart(part, missing) {
     timeoutSeconds: part.timeoutSeconds,
     jobs: part.jobs ?? (part.timeoutSeconds ? 1 : 4),
     sandbox: part.sandbox,
-    node: part.node && nodeBinary(part.node),
-    nodeFlags: [...QUIET, ...(flags.soak || part.tier === 'soak' || part.node ? [] : SHORT_LIVED)],
+    nodeFlags: [QUIET, ...(flags.soak || part.tier === 'soak' ? [] : SHORT_LIVED)],
   })
 }
 
@@ -192,7 +188,7 @@ if (flags.coverage) rmSync(COVERAGE, { recursive: true, force: true })
 
 const totals = noCounts()
 if (names.length === 0) {
-  const assigned = new Set(parts.filter(({ node }) => !node).flatMap(filesOf))
+  const assigned = new Set(parts.flatMap(filesOf))
   for (const file of testFiles.filter((file) => !assigned.has(file))) {
     console.log(`not ok ${file} never runs: add it to a part in scripts/test/parts.mjs`)
     totals.failed++

@@ -142,17 +142,11 @@ t.test('a file belongs to the part with the longest path and its speed', async (
   const partOf = (path: string) => ownerOf(`build/test/${path}.test.js`).name
   t.equal(partOf('integration/tools/new'), 'integration')
   t.equal(partOf('integration/tools/new.slow'), 'slow-integration')
-  t.equal(partOf('unit/env/new'), 'unit', 'not node-20, which only repeats files')
+  t.equal(partOf('unit/env/new'), 'unit')
   t.equal(partOf('integration/tools/labs/labs.slow'), 'labs-whole')
   t.equal(partOf('e2e/cli/new'), 'command')
   t.equal(partOf('e2e/cli/completion'), 'shells')
   t.equal(partOf('simulation/waits/new'), 'wait-simulation')
-})
-
-t.test('a part for another Node release repeats the files of other parts', async (t) => {
-  const { selectFiles } = await import(pathToFileURL('scripts/test/selection.mjs').href)
-  const files = ['build/test/unit/env/a.test.js', 'build/test/unit/env/b.slow.test.js']
-  t.strictSame(selectFiles({ files: ['unit/env'], node: 26 }, files), files)
 })
 
 t.test('parts run concurrently only up to a total weight', async (t) => {

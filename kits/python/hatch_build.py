@@ -31,6 +31,6 @@ def _require(command: str) -> str:
     if path is None:
         raise RuntimeError(
             f"Cannot build samsa-kafka: {command} is not on the PATH. "
-            "Install Node 20 or later with npm, or install a built wheel, which needs neither."
+            "Install Node 26.14 or later with npm, or install a built wheel, which needs neither."
         )
     return path

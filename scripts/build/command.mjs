@@ -2,6 +2,7 @@ import { isAscii } from 'node:buffer'
 import { readFileSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
 import { build } from 'esbuild'
+import { ENTRY_TARGET } from './node-version.mjs'
 
 /** Targets of `import()` that the client bundle omits. `src/tools/cli/client-bundle.ts` lists its commands. */
 const OMITTED_FROM_CLIENT = [
@@ -36,7 +37,7 @@ const omitFromClient = (root) => ({
   },
 })
 
-/** Builds a script and not a module, because Node 20 can cache compiled code only for scripts. */
+/** Builds a script and not a module, because a script's own code cache starts faster than `module.enableCompileCache`. */
 async function buildBundle(common, folder, name, plugins = []) {
   const result = await build({
     ...common,
@@ -86,7 +87,12 @@ export async function buildCommand(common, folder, environment) {
   }
   const launcher = await build({
     ...common,
-    entryPoints: ['src/tools/cli/launcher.ts'],
+    stdin: {
+      resolveDir: common.absWorkingDir,
+      contents: `import './scripts/build/exit-on-old-node.mjs'
+        import './src/tools/cli/launcher.ts'`,
+    },
+    target: ENTRY_TARGET,
     // Node loads CommonJS faster than an ES module.
     outfile: join(folder, 'cli.cjs'),
     format: 'cjs',

@@ -4,6 +4,7 @@ import { isAscii } from 'node:buffer'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { basename, join, relative } from 'node:path'
 import { build, transform } from 'esbuild'
+import { ENTRY_TARGET, NODE_TARGET } from './node-version.mjs'
 
 const ENTRY = 'src/index.ts'
 
@@ -78,7 +79,7 @@ const splitIntoChunks = (common, folder) =>
 async function writeChunk({ path, text }) {
   const { code, map } = await transform(text, {
     format: 'cjs',
-    target: 'node20',
+    target: NODE_TARGET,
     supported: { 'dynamic-import': false },
     // The parentheses make V8 compile the function immediately, instead of parsing it twice.
     banner: 'module.exports =\n(function (require, module, __filename) {"use strict";',
@@ -119,11 +120,15 @@ const buildEntryPoint = (common, names, options) =>
   build({
     ...common,
     ...options,
+    target: ENTRY_TARGET,
     stdin: {
       resolveDir: common.absWorkingDir,
       // A user's bundler may convert ESM to CommonJS, which has no `import.meta`.
       contents: `import manifest from './lib/manifest.cjs'
+        import { describeOldNode } from './scripts/build/node-version.mjs'
         import { loadLibrary } from './src/env/process/library-loader.ts'
+        const oldNode = describeOldNode()
+        if (oldNode !== undefined) throw new Error(oldNode)
         export const { ${names} } = loadLibrary(manifest, import.meta.url ?? __filename)`,
     },
     external: ['./lib/manifest.cjs'],

@@ -17,7 +17,8 @@ export const BROWSER_OPTIONS = {
   write: false,
   minify: true,
   platform: 'browser',
-  target: ['chrome109', 'firefox115', 'safari16.4'],
+  // esbuild adds no polyfills. docs/reference/platforms.md repeats these versions.
+  target: ['chrome145', 'firefox144', 'safari26.2'],
   format: 'esm',
   jsx: 'automatic',
   jsxImportSource: 'preact',

@@ -1,15 +1,38 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, join, resolve, sep } from 'node:path'
-import { gzipSync } from 'node:zlib'
+import { deflateRawSync, gzipSync } from 'node:zlib'
 import { build } from 'esbuild'
 import { listLabs } from './labs.mjs'
 import { noticesOf } from './notices.mjs'
 import { BROWSER_OPTIONS } from './page.mjs'
-import { embedZstd, ZSTD_METAFILE } from './worker.mjs'
 
 const WEB = 'src/tools/playground/web'
 /** The file from which the package and the executable serve the site. */
 export const PLAYGROUND_ASSET = 'samsa-playground.json'
+
+const ZSTD_ENCODER = 'node_modules/@bokuweb/zstd-wasm/dist/common/zstd.wasm'
+/** This script contains its binary as a base64 string. */
+const ZSTD_DECODER = 'node_modules/zstddec/dist/zstddec-stream.mjs'
+/** Lists the two packages for the licence notices. */
+const ZSTD_METAFILE = { inputs: { [ZSTD_ENCODER]: {}, [ZSTD_DECODER]: {} } }
+
+/** Returns the encoder and the decoder, each deflated and in base64, separated by a space. */
+function embedZstd(root) {
+  const [, decoder] = /"(AGFzbQ[^"]+)"/.exec(readFileSync(resolve(root, ZSTD_DECODER), 'latin1'))
+  return [readFileSync(resolve(root, ZSTD_ENCODER)), Buffer.from(decoder, 'base64')]
+    .map((binary) => deflateRawSync(binary).toString('base64'))
+    .join(' ')
+}
+
+/** Replaces the zstd backend that needs node:zlib. */
+const wasmZstd = {
+  name: 'wasm-zstd',
+  setup({ onLoad }) {
+    onLoad({ filter: /[\\/]zstd-node\.ts$/ }, () => ({
+      contents: "export { wasmZstd as nodeZstd } from './zstd-wasm.ts'",
+    }))
+  },
+}
 
 /**
  * Replaces each module of src/env with the one at the same path in src/env/browser. The build fails if the code
@@ -40,7 +63,7 @@ export async function bundlePlayground(root) {
     ...common,
     entryPoints: ['src/tools/playground/engine/worker.ts'],
     inject: ['src/env/browser/globals.ts'],
-    plugins: [browserEnv(root)],
+    plugins: [browserEnv(root), wasmZstd],
     define: {
       SAMSA_VERSION: JSON.stringify(version),
       SAMSA_ZSTD_WASM: JSON.stringify(embedZstd(root)),

@@ -1,16 +1,25 @@
 // Downloads the prebuilt binaries of the executable: Node and the native addons.
 import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs'
+import {
+  chmodSync,
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+} from 'node:fs'
 import { homedir } from 'node:os'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
+import { inlineLibatomic } from './elf-libatomic.mjs'
 import { NODE_VERSION, platforms } from './platforms.mjs'
 
 const CACHE = process.env.SAMSA_RELEASE_CACHE ?? join(homedir(), '.cache/samsa-release')
 
 /** For each addon's package, the name of its platform packages without the platform. */
 export const ADDONS = {
-  '@node-rs/crc32': '@node-rs/crc32',
   'lz4-napi': '@antoniomuso/lz4-napi',
   snappy: '@napi-rs/snappy',
 }
@@ -76,6 +85,22 @@ export function addonAssets(platform) {
 export function nodeBinary(name) {
   const file = name.startsWith('win32-') ? 'node.exe' : 'node'
   return join(nodePackage(platforms[name]), 'bin', file)
+}
+
+/**
+ * Copies a platform's Node into a folder. On Linux, the copy does not need libatomic.
+ *
+ * @param {string} name a key of {@link platforms}
+ * @param {string} folder
+ * @returns {string} the path of the copy
+ */
+export function copyNode(name, folder) {
+  const original = nodeBinary(name)
+  const path = join(folder, basename(original))
+  copyFileSync(original, path)
+  chmodSync(path, 0o755)
+  if (name.startsWith('linux-')) inlineLibatomic(path)
+  return path
 }
 
 /** Path of Node's licence. It is the same for all platforms, but the package for Windows has none. */

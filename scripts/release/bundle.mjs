@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { build } from 'esbuild'
+import { NODE_TARGET } from '../build/node-version.mjs'
 import { writeNotices } from '../build/notices.mjs'
 import { bundlePage } from '../build/page.mjs'
 import { bundleWorkers } from '../build/worker.mjs'
@@ -34,7 +35,7 @@ export async function bundleCommand(root, outfile, noticesFile) {
     sourcesContent: false,
     bundle: true,
     platform: 'node',
-    target: 'node26',
+    target: NODE_TARGET,
     format: 'cjs',
     // A script in a single executable cannot use import().
     supported: { 'dynamic-import': false },

@@ -1,10 +1,9 @@
 import { spawnSync } from 'node:child_process'
-import { chmodSync, copyFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { basename, join } from 'node:path'
+import { chmodSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { brotliCompressSync, constants, gzipSync } from 'node:zlib'
 import { PLAYGROUND_ASSET } from '../build/playground-site.mjs'
-import { addonAssets, nodeBinary } from './binaries.mjs'
-import { inlineLibatomic } from './elf-libatomic.mjs'
+import { addonAssets, copyNode, nodeBinary } from './binaries.mjs'
 import { sign } from './macho-signature.mjs'
 import { removeSignature } from './pe-signature.mjs'
 import { platforms } from './platforms.mjs'
@@ -34,23 +33,6 @@ function makeCodeCache(name, binary, command, file) {
 }
 
 /**
- * Copies a platform's Node into `folder`, and prepares it to become the executable.
- *
- * @param {string} name a key of `platforms`
- * @param {string} folder
- * @returns {string} the path of the copy
- */
-function prepareNode(name, folder) {
-  const path = join(folder, `${name}-${basename(nodeBinary(name))}`)
-  copyFileSync(nodeBinary(name), path)
-  chmodSync(path, 0o755)
-  if (name.startsWith('linux-')) inlineLibatomic(path)
-  // The build would leave a stale entry for the signature.
-  if (name.startsWith('win32-')) removeSignature(path)
-  return path
-}
-
-/**
  * Injects the CLI into Node's executable for a platform.
  *
  * @param name a key of `platforms`
@@ -63,7 +45,9 @@ export function makeExecutable(name, command, folder, outfile) {
       `Cannot build an executable on ${host}. Use ${Object.keys(platforms).join(', ')}`,
     )
   }
-  const binary = prepareNode(name, folder)
+  const binary = copyNode(name, folder)
+  // The build would leave a stale entry for the signature.
+  if (name.startsWith('win32-')) removeSignature(binary)
   const codeCache = join(folder, `${name}.code-cache`)
   makeCodeCache(name, binary, command, codeCache)
   const compressed = (file, suffix, compress) => {

@@ -59,7 +59,7 @@ function jarEntries(sources, artifact) {
   const compiled = readdirSync(classes, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
     .map((entry) => {
-      const path = join(entry.parentPath ?? entry.path, entry.name)
+      const path = join(entry.parentPath, entry.name)
       const name = relative(classes, path).replaceAll(sep, '/')
       // The replacements of Spring's classes stay off the class path; BrokerClasses.java defines them.
       const prefix = name.startsWith('org/') ? 'META-INF/samsa/' : ''

@@ -14,6 +14,7 @@ import {
 import { resolve } from 'node:path'
 import { build } from 'esbuild'
 import { buildCommand } from '../build/command.mjs'
+import { NODE_TARGET } from '../build/node-version.mjs'
 import { bundlePage } from '../build/page.mjs'
 import { bundleWorkers } from '../build/worker.mjs'
 
@@ -22,7 +23,9 @@ const STATE = 'build/state.json'
 const BUILD_SCRIPTS = [
   'scripts/test/compile.mjs',
   'scripts/build/command.mjs',
+  'scripts/build/exit-on-old-node.mjs',
   'scripts/build/labs.mjs',
+  'scripts/build/node-version.mjs',
   'scripts/build/page.mjs',
   'scripts/build/worker.mjs',
 ]
@@ -104,7 +107,12 @@ export async function compile({ withCommand }) {
     }
   }
   /** @type {import('esbuild').BuildOptions} */
-  const common = { platform: 'node', target: 'node20', define: state.define, logLevel: 'warning' }
+  const common = {
+    platform: 'node',
+    target: NODE_TARGET,
+    define: state.define,
+    logLevel: 'warning',
+  }
 
   // A run that fails or is interrupted from here on leaves these outputs marked as out of date.
   for (const file of [...changed, ...removed]) state.stamps[file] = 'out of date'

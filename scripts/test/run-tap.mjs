@@ -63,10 +63,10 @@ export const formatTimes = (wallSeconds, cpuSeconds) =>
   `${Math.round(wallSeconds)} s, ${Math.round(cpuSeconds)} s CPU`
 
 async function runEntry(entry, options) {
-  const { node = process.execPath, nodeFlags = [], print = console.log } = options
+  const { nodeFlags = [], print = console.log } = options
   const { timeoutSeconds, killAfterSeconds = KILL_AFTER_SECONDS } = options
   const startedMs = performance.now()
-  const [command, ...args] = options.sandbox ? [SANDBOX, node] : [node]
+  const [command, ...args] = options.sandbox ? [SANDBOX, process.execPath] : [process.execPath]
   const child = spawn(command, [...args, ...NODE_FLAGS, ...nodeFlags, entry.path], {
     env: environmentWith(options.env),
     stdio: ['ignore', 'pipe', 'inherit'],

@@ -40,7 +40,7 @@ function findOwner(file) {
   let owner
   let longest = 0
   for (const part of parts) {
-    const length = part.node ? 0 : matchLength(part, file)
+    const length = matchLength(part, file)
     if (length > longest) {
       owner = part
       longest = length
@@ -52,7 +52,7 @@ function findOwner(file) {
 /** Returns those of the compiled `files` that a part runs. */
 export function selectFiles(part, files) {
   return part.files.flatMap((path) =>
-    files.filter((file) => isAmong([path], file) && (part.node || findOwner(file) === part)),
+    files.filter((file) => isAmong([path], file) && findOwner(file) === part),
   )
 }
 

@@ -1,7 +1,7 @@
 // Prepares a test process: node --import ./scripts/test/setup.mjs test/PATH.test.ts
 // If the entry point is a test's source, this compiles it and runs the result in the same process.
 import { realpathSync } from 'node:fs'
-import { register } from 'node:module'
+import { registerHooks } from 'node:module'
 import { relative } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { isMainThread } from 'node:worker_threads'
@@ -24,7 +24,9 @@ if (isMainThread && entry?.endsWith('.test.ts')) {
   Object.assign(process.env, environmentOf(part), { TAP_TIMEOUT: '0' })
   process.execArgv = []
   process.setSourceMapsEnabled(true)
-  const data = { from: pathToFileURL(source).href, to: pathToFileURL(file).href }
-  register('./redirect-entry.mjs', import.meta.url, { data })
+  const [from, to] = [source, file].map((path) => pathToFileURL(path).href)
+  registerHooks({
+    resolve: (specifier, context, next) => next(specifier === from ? to : specifier, context),
+  })
   await import('./exact-strings.mjs')
 }

@@ -274,14 +274,6 @@ const tools = {
       `${sudo}apt-get install -qy qemu-user libc6-arm64-cross libstdc++6-arm64-cross`,
     ],
   },
-  'node 20': {
-    present: () => succeeds('npx --offline -y -p node@20 node --version'),
-    install: ['npx -y -p node@20 node --version'],
-  },
-  'node 24': {
-    present: () => succeeds('npx --offline -y -p node@24 node --version'),
-    install: ['npx -y -p node@24 node --version'],
-  },
   containers: {
     present: () => existsSync(join(containersHome, 'done')) || succeeds('docker info'),
     install: [`bash test/packaging/containers/setup '${containersHome}'`],
@@ -358,12 +350,6 @@ const tools = {
     install: [`npm ci --prefix ${platformatic} --no-audit --no-fund`],
   },
 }
-
-/** Returns the path of the `node` binary of a major release, from the cache of npx. */
-export const nodeBinary = (release) =>
-  spawnSync('npx', ['-y', '-p', `node@${release}`, 'node', '-p', 'process.execPath'], {
-    encoding: 'utf8',
-  }).stdout.trim()
 
 /** Runs an installation command and returns its exit code. */
 const install = (command) =>

@@ -31,8 +31,6 @@ export const timingSafeEqual: (a: Uint8Array, b: Uint8Array) => boolean = crypto
 export const randomBytes = (length: number): Buffer =>
   length === 0 ? Buffer.alloc(0) : crypto.generateKeySync('hmac', { length: 8 * length }).export()
 
-/** Hashes one buffer. On Node 20.12 and later, this is faster than {@link createHash}. */
+/** Hashes one buffer. This is faster than {@link createHash}. */
 export const digestOf = (algorithm: string, data: Buffer): Buffer =>
-  crypto.hash === undefined
-    ? createHash(algorithm).update(data).digest()
-    : crypto.hash(algorithm, data, 'buffer')
+  crypto.hash(algorithm, data, 'buffer')

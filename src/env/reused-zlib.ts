@@ -1,6 +1,6 @@
 import zlib from 'node:zlib'
 import { RUNTIME } from './process/runtime.js'
-import { type Duplex, nativeZstd } from './zlib.js'
+import type { Duplex } from './zlib.js'
 
 /** The undocumented members with which Node implements `gunzipSync` and `zstdDecompressSync`. */
 interface ZlibStream extends Duplex {
@@ -34,9 +34,9 @@ const OPTIONS = { chunkSize: 64 }
 
 export const gunzipInto: DecompressInto = reusingContext(() => zlib.createGunzip(OPTIONS), true)
 
-/** Takes exactly one complete frame, after which libzstd is ready for the next one. Needs {@link nativeZstd}. */
+/** Takes exactly one complete frame, after which libzstd is ready for the next one. */
 export const zstdDecompressInto: DecompressInto = reusingContext(
-  () => nativeZstd!.createZstdDecompress(OPTIONS),
+  () => zlib.createZstdDecompress(OPTIONS),
   false,
 )
 

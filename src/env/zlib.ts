@@ -1,20 +1,21 @@
-import type { Duplex } from 'node:stream'
 import zlib from 'node:zlib'
 
 export type { Duplex } from 'node:stream'
-export { createGunzip, createGzip } from 'node:zlib'
+export {
+  constants,
+  createGunzip,
+  createGzip,
+  createZstdCompress,
+  createZstdDecompress,
+  zstdCompressSync,
+  zstdDecompressSync,
+} from 'node:zlib'
 
-/** The zstd API of node:zlib. */
-export interface NativeZstd {
-  zstdCompressSync(bytes: Buffer, options: object): Buffer
-  zstdDecompressSync(bytes: Buffer, options: object): Buffer
-  createZstdCompress(options: object): Duplex
-  createZstdDecompress(options: object): Duplex
-  readonly constants: { readonly ZSTD_c_compressionLevel: number }
-}
+/** Computes an unsigned CRC-32C, which continues from `previous`. */
+type Crc32c = (bytes: Uint8Array, previous?: number) => number
 
-/** Undefined before Node 22.15. */
-export const nativeZstd = 'zstdCompressSync' in zlib ? (zlib as unknown as NativeZstd) : undefined
+/** Undefined in Bun and Deno. `@types/node` does not declare it. */
+export const nativeCrc32c: Crc32c | undefined = (zlib as { crc32c?: Crc32c }).crc32c
 
 /** @param options a `level` of -1 selects the default */
 export const gzipSync: (bytes: Buffer, options: { level: number }) => Buffer = zlib.gzipSync

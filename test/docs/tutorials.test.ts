@@ -41,7 +41,7 @@ for (const name of readdirSync('docs/tutorials')) {
     await runInSandbox(home, ['bash', 'steps.sh'], {
       npm_config_offline: 'true',
       npm_config_update_notifier: 'false',
-      // kafkajs triggers this warning on Node 24 and later.
+      // kafkajs triggers this warning.
       NODE_OPTIONS: '--disable-warning=TimeoutNegativeWarning',
     })
     for (const [index, { at, language }] of snippets.entries()) {

@@ -13,9 +13,10 @@ import {
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import t, { type Test } from 'tap'
+import { fakeVersions } from '../support/fake-versions.js'
 import { skipOnWindows } from '../support/platform.js'
 import { temporaryDirectory } from '../support/teardown.js'
-import { mustRun } from './examples/package.js'
+import { mustRun, runWithoutTap } from './examples/package.js'
 
 const SCRIPT = pathToFileURL('scripts/build/if-changed.mjs').href
 const { buildIfChanged, productInputs } = await import(SCRIPT)
@@ -87,4 +88,37 @@ t.test("the first npx samsa uses the checkout's build", async (t) => {
   const args = ['--offline', `--cache=${temporaryDirectory(t)}`, 'samsa', '--version']
   await mustRun('npx', args, { timeoutMs: 240_000 })
   t.equal(builtMs(), before)
+})
+
+t.test('an older Node gets one sentence that names the required version', async (t) => {
+  await mustRun(process.execPath, ['scripts/build.mjs'], { timeoutMs: 240_000 })
+  const required: string = JSON.parse(readFileSync('package.json', 'utf8')).engines.node.slice(2)
+  const runAs = (versions: Record<string, string>, args: readonly string[]) =>
+    runWithoutTap(process.execPath, ['--require', fakeVersions(t, versions), ...args])
+  const report = 'catch((error) => { console.error(error.message); process.exit(1) })'
+  const product = [
+    ['dist/cli.cjs', '--version'],
+    ['-e', `import('samsa').${report}`],
+    ['-e', `Promise.try(require, 'samsa').${report}`],
+  ]
+  const builds = ['build', 'install-build-packages', 'kit', 'release'].map((name) => [
+    `scripts/${name}.mjs`,
+    '--help',
+  ])
+  for (const node of ['24.18.1', '26.9.0']) {
+    const stderr = `samsa requires Node ${required} or later, but this is Node ${node}.\n`
+    for (const args of [...product, ...builds]) {
+      t.match(await runAs({ node }, args), { code: 1, stdout: '', stderr }, args.join(' '))
+    }
+  }
+  const supported: Record<string, string>[] = [
+    { node: `${required}.0` },
+    { node: '27.0.0' },
+    { node: '24.3.0', bun: '1.5.0' },
+  ]
+  for (const versions of supported) {
+    for (const args of product) {
+      t.match(await runAs(versions, args), { code: 0, stderr: '' }, args.join(' '))
+    }
+  }
 })

@@ -132,7 +132,7 @@ export class WireClient {
     this.#frames = frames
     const reader = new FrameReader(MAX_RESPONSE_BYTES)
     socket.setNoDelay(true)
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       reader.push(chunk, (frame) => frames.push(frame))
       this.#wake()
     })

@@ -1,4 +1,3 @@
 import type * as Node from '../reused-zlib.js'
 
 export const gunzipInto: typeof Node.gunzipInto = () => undefined
-export const zstdDecompressInto: typeof Node.zstdDecompressInto = () => undefined

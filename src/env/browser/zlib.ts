@@ -10,7 +10,7 @@ const missing = unavailable('Streaming gzip for very large batches')
 
 export const createGzip: typeof Node.createGzip = missing
 export const createGunzip: typeof Node.createGunzip = missing
-export const nativeZstd: typeof Node.nativeZstd = undefined
+export const nativeCrc32c: typeof Node.nativeCrc32c = undefined
 
 export const gzipSync: typeof Node.gzipSync = (bytes, { level }) =>
   Buffer.from(gzip(bytes, { level: level < 0 ? DEFAULT_LEVEL : level, mtime: 0 } as GzipOptions))

@@ -89,7 +89,7 @@ export async function tryLockWithoutFile(path: string): Promise<DiskLock | undef
       return { release: () => fs.closeSync(fd) }
     }
     const name = `samsa-project-${identityOf(path)}`
-    // Node 20 pads an abstract name, and later versions do not.
+    // Without the padding, the lock would have another name than in a running samsa 0.10.0.
     const server = await listen(
       process.platform === 'win32'
         ? `\\\\.\\pipe\\${name}`

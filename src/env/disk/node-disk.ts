@@ -137,7 +137,7 @@ export class NodeDisk implements Disk {
   }
 
   stat(path: string): DiskStat | undefined {
-    const options = { throwIfNoEntry: false }
+    const options = { throwIfNoEntry: false } as const
     const own = this.#openFiles.attempt(() => fs.lstatSync(path, options))
     const isLink = own?.isSymbolicLink()
     const stat = isLink ? this.#openFiles.attempt(() => fs.statSync(path, options)) : own

@@ -18,7 +18,7 @@ export function addressesOf(socket: net.Socket): Pick<NetworkSocket, 'remote' | 
   }
 }
 
-/** Reads all buffered data. Since Node 26, `read()` without a size returns only the first chunk. */
+/** Reads all buffered data. `read()` without a size returns only the first chunk. */
 export function readBuffered(socket: net.Socket): Buffer | null {
   return socket.read(socket.readableLength)
 }

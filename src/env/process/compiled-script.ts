@@ -120,9 +120,8 @@ export class CompiledScript {
 
 const digest = (data: Buffer | string): Buffer => createHash('sha256').update(data).digest()
 
-/** Detects damage. SHA-256 takes about 10 ms longer than CRC-32, which needs Node 20.15. */
+/** Detects damage. SHA-256 takes about 10 ms longer than CRC-32. */
 function checksum(data: Buffer): Buffer {
-  if (typeof zlib.crc32 !== 'function') return digest(data).subarray(0, CHECKSUM_BYTES)
   const bytes = Buffer.alloc(CHECKSUM_BYTES)
   bytes.writeUInt32BE(zlib.crc32(data))
   return bytes

@@ -29,11 +29,11 @@ const SOCKET_TYPE = 0x1 | 0x800 | 0x80000
 /** Loads `node:ffi` without its ExperimentalWarning, on which a user could not act. */
 function loadFfi(): Ffi | undefined {
   // Jest gives a test a copy of `process`, but Node reports warnings through the original.
-  const real = nodeGlobal.process as NodeJS.Process & { getBuiltinModule?(name: string): unknown }
+  const real = nodeGlobal.process
   const { emitWarning } = real
   real.emitWarning = () => {}
   try {
-    return real.getBuiltinModule?.('node:ffi') as Ffi | undefined
+    return real.getBuiltinModule('node:ffi') as Ffi | undefined
   } finally {
     real.emitWarning = emitWarning
   }

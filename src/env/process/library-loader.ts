@@ -1,7 +1,5 @@
 import crypto from 'node:crypto'
 import fs, { readFileSync } from 'node:fs'
-// webpack rewrites calls of `createRequire` if it is imported by name.
-import Module from 'node:module'
 import paths, { basename, dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import zlib from 'node:zlib'
@@ -94,9 +92,9 @@ class ChunkLoader {
     return isSandboxed && (Object.entries(CACHE_MODULES).some(isReplaced) || hasSpies())
   }
 
-  /** Bypasses the test runner's `require`, on Node 20.16 and later. */
+  /** Bypasses the test runner's `require`. */
   #requireBuiltin(id: string): unknown {
-    return nodeGlobal.process.getBuiltinModule?.(id) ?? Module.createRequire(this.base)(id)
+    return nodeGlobal.process.getBuiltinModule(id)
   }
 
   /** Compiles a chunk without `require`, or returns undefined if that is unnecessary or impossible. */

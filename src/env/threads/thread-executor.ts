@@ -129,7 +129,7 @@ export class ThreadExecutor implements Executor {
     this.#threads.add(thread)
     worker.on('message', (reply: JobReply) => this.#onReply(thread, reply))
     let cause: Error | undefined
-    worker.on('error', (error) => {
+    worker.on('error', (error: Error) => {
       cause = error
     })
     worker.on('exit', () => this.#onExit(thread, cause))

@@ -21,7 +21,7 @@ const TWO_32 = 2 ** 32
 const COPY_RECORDS_BELOW = 512
 /** Enough for most messages, and small enough to come from Node's buffer pool. */
 export const INITIAL_BYTES = 256
-/** Node 24 pools buffers of up to 32 KB, so a queued response would also retain the buffers that it has outgrown. */
+/** Node pools buffers of up to 32 KB, so a queued response would also retain the buffers that it has outgrown. */
 const MIN_UNPOOLED_BYTES = 4096
 const USED_UP = Buffer.alloc(0)
 

@@ -3,36 +3,17 @@ import { dirname, join } from '../../env/disk/host-paths.js'
 import { runtimeRequire } from '../../env/process/runtime-require.js'
 import { inflateRawSync } from '../../env/zlib.js'
 import { once } from '../once.js'
-import { type Chunks, rechunk } from './codec.js'
+import { rechunk } from './codec.js'
 import { corrupt } from './record-error.js'
-import type { ZstdFrame } from './zstd-frame.js'
-
-/**
- * A binding of libzstd. It decodes one frame at a time, because some Node versions silently stop
- * after the first frame of their input.
- */
-export interface ZstdBackend {
-  compress(bytes: Buffer, level: number): Buffer
-  compressStream(chunks: Chunks, level: number): Chunks
-  /**
-   * Returns undefined if the frame decompresses to more than `maxBytes`.
-   *
-   * @throws KafkaError CORRUPT_MESSAGE
-   */
-  decompress(frame: ZstdFrame, maxBytes: number): Buffer | undefined
-  /** See `Codec.decompressInto`. */
-  decompressInto(frame: ZstdFrame, output: Buffer): number | undefined
-  /** @throws KafkaError CORRUPT_MESSAGE */
-  decompressStream(frame: ZstdFrame): Chunks
-}
+import type { ZstdBackend } from './zstd-backend.js'
 
 /*
- * libzstd as WebAssembly, for Node before 22.15. The encoder comes from @bokuweb/zstd-wasm and the
+ * libzstd as WebAssembly, for the playground. The encoder comes from @bokuweb/zstd-wasm and the
  * streaming decoder from zstddec. Their JavaScript wrappers initialize only asynchronously, and
  * zstddec's ignores errors, so this module calls the binaries directly. Both versions are pinned.
  */
 
-/** The encoder and the decoder: deflated, in base64, separated by a space (scripts/build/worker.mjs). */
+/** The encoder and the decoder: deflated, in base64, separated by a space (scripts/build/playground-site.mjs). */
 declare const SAMSA_ZSTD_WASM: string | undefined
 type Binary = 'encoder' | 'decoder'
 
@@ -96,7 +77,7 @@ function loadBinary(name: Binary): Buffer {
     const embedded = SAMSA_ZSTD_WASM.split(' ')[name === 'encoder' ? 0 : 1]!
     return inflateRawSync(Buffer.from(embedded, 'base64'))
   }
-  // The sources are running without a build.
+  // A unit test is running this module in Node.
   if (name === 'encoder') {
     return readNamedFile(join(dirname(runtimeRequire.resolve('@bokuweb/zstd-wasm')), 'zstd.wasm'))
   }
@@ -113,12 +94,9 @@ function instantiate(name: Binary, imports: object): unknown {
   try {
     return new WebAssembly.Instance(modules[name](), imports).exports
   } catch (cause) {
-    throw new Error(
-      `Failed to load the WebAssembly zstd ${name}: ${(cause as Error).message}. ` +
-        'Use Node 22.15 or later. If virtual memory is limited (ulimit -v), you can also ' +
-        'raise the limit or run node with --disable-wasm-trap-handler.',
-      { cause },
-    )
+    throw new Error(`Failed to load the WebAssembly zstd ${name}: ${(cause as Error).message}`, {
+      cause,
+    })
   }
 }
 

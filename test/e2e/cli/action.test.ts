@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { chmodSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import t from 'tap'
 import { parse } from 'yaml'
@@ -36,11 +36,13 @@ t.test('the action starts a broker that the next steps find', async (t) => {
   const bin = join(directory, 'samsa/node_modules/.bin')
   mkdirSync(bin, { recursive: true })
   // A module in the job's NODE_OPTIONS can print before the broker does.
-  writeFileSync(
-    join(bin, 'samsa'),
-    `#!/bin/sh\necho preloaded\nexec '${process.execPath}' '${MAIN}' "$@"\n`,
-  )
+  writeFileSync(join(bin, 'samsa'), `#!/bin/sh\necho preloaded\nexec node '${MAIN}' "$@"\n`)
   chmodSync(join(bin, 'samsa'), 0o755)
+  mkdirSync(join(directory, 'samsa-node'))
+  symlinkSync(process.execPath, join(directory, 'samsa-node/node'))
+  const jobBin = temporaryDirectory(t)
+  const jobNode = `#!/bin/sh\necho "the action ran the job's Node"\nexit 1\n`
+  writeFileSync(join(jobBin, 'node'), jobNode, { mode: 0o755 })
   const seed = join(directory, 'seed.yaml')
   writeFileSync(seed, 'topics: { orders: }')
   const project = join(directory, 'samsa.config.yaml')
@@ -63,6 +65,7 @@ t.test('the action starts a broker that the next steps find', async (t) => {
     env: {
       ...process.env,
       ...Object.fromEntries(env),
+      PATH: `${jobBin}:${process.env.PATH}`,
       RUNNER_TEMP: directory,
       GITHUB_ACTION_PATH: resolve('.'),
       GITHUB_OUTPUT: output,

@@ -12,7 +12,7 @@ import { frame, WireClient } from '../../support/wire-client.js'
 
 export const MEGABYTE = 1024 * 1024
 const MAX_GROWTH_MB = 256
-/** Selects Node 20's young generation of 32 MB. Node 24's default can reach 128 MB, which is half of the limit. */
+/** Selects a young generation of 32 MB. The default can reach 128 MB, which is half of the limit. */
 const NODE = [process.execPath, '--max-semi-space-size=16']
 const MAX_MORE_FILES = 20
 /** Maximum number of log lines. */

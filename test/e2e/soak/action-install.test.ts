@@ -1,13 +1,18 @@
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
 import { parse } from 'yaml'
+import { fakeVersions } from '../../support/fake-versions.js'
 import { run } from '../../support/run.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 
-t.test('the action builds samsa in a job with NODE_ENV=production', async (t) => {
+t.test('the action builds samsa in a job with Node 22 and NODE_ENV=production', async (t) => {
   const [install] = parse(readFileSync('action.yml', 'utf8')).runs.steps
+  const jobBin = temporaryDirectory(t)
+  const oldNode = `'${process.execPath}' --require '${fakeVersions(t, { node: '22.24.0' })}'`
+  writeFileSync(join(jobBin, 'node'), `#!/bin/sh\nexec ${oldNode} "$@"\n`, { mode: 0o755 })
   const env = {
+    PATH: `${jobBin}:${process.env.PATH}`,
     NODE_ENV: 'production',
     GITHUB_ACTION_PATH: temporaryDirectory(t),
     RUNNER_TEMP: temporaryDirectory(t),

@@ -2,7 +2,7 @@ import { deepStrictEqual } from 'node:assert'
 import { readFileSync } from 'node:fs'
 import { Kafka, logLevel } from 'kafkajs'
 
-/** Produces records that need all three addons. The large ones are compressed in worker threads. */
+/** Produces records that need both addons. The large ones are compressed in worker threads. */
 export async function useAddons(bootstrapServers: string): Promise<void> {
   const kafka = new Kafka({ brokers: [bootstrapServers], logLevel: logLevel.NOTHING })
   const [admin, producer] = [kafka.admin(), kafka.producer()]
@@ -30,4 +30,4 @@ export function loadedAddons(pid: number): string[] {
 }
 
 export const allAddonsIn = (directory: string): string[] =>
-  ['crc32', 'lz4-napi', 'snappy'].map((name) => `${directory}/${name}`)
+  ['lz4-napi', 'snappy'].map((name) => `${directory}/${name}`)

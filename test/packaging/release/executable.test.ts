@@ -177,7 +177,7 @@ t.test('native addons', skipUnlessLinux('it reads /proc'), async (t) => {
     const directory = `${HOME}/.cache/samsa/addons`
     const brokers = await Promise.all([1, 2, 3].map(() => addonsWith(t, { HOME })))
     for (const loaded of brokers) t.strictSame(loaded, allAddonsIn(directory))
-    t.equal(readdirSync(directory).length, 3)
+    t.equal(readdirSync(directory).length, 2)
     for (const name of readdirSync(directory)) {
       rmSync(`${directory}/${name}`)
       writeFileSync(`${directory}/${name}`, 'damaged')

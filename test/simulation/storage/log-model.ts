@@ -146,9 +146,9 @@ export class LogModel {
       batches.push(batch)
       for (const { offset, key, value, timestamp } of recordsOf(bytes, at)) {
         const record: ModelRecord | undefined = batch.records[offset - first]
-        const isSame = record?.key === text(key) && record.value === text(value)
+        const isSame: boolean = record?.key === text(key) && record.value === text(value)
         assert.ok(isSame && timestamp === batch.timestamp, `the record at ${offset} has changed`)
-        records.add(record)
+        records.add(record!)
       }
     }
     return { batches, records }

@@ -31,7 +31,7 @@ export class Network {
   async open(to: string, port: number): Promise<number> {
     const server = createServer({ noDelay: true }, (clientSocket) => {
       clientSocket.on('error', () => {})
-      clientSocket.once('data', (request) => {
+      clientSocket.once('data', (request: Buffer) => {
         const connection = new Connection(clientSocket, request, port, peerOf(request), to)
         this.#connections.add(connection)
         connection.onClosed = () => this.#connections.delete(connection)

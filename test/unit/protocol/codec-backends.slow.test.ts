@@ -4,6 +4,7 @@ import fc from 'fast-check'
 import t from 'tap'
 import { loadAddon } from '../../../src/env/process/native-addon.js'
 import { seededRandom } from '../../../src/env/random.js'
+import { nativeCrc32c } from '../../../src/env/zlib.js'
 import { ErrorCode } from '../../../src/protocol/errors.js'
 import type { Chunks } from '../../../src/protocol/records/codec.js'
 import { crc32c } from '../../../src/protocol/records/crc32c.js'
@@ -45,13 +46,19 @@ t.test('a missing addon is reported as undefined', async (t) => {
   t.equal(loadAddon('no-such-package'), undefined)
 })
 
-t.test('CRC-32C is the same before and after the addon loads', async (t) => {
+t.test("Node's CRC-32C equals the portable one", async (t) => {
   const { buf } = createRequire(import.meta.url)('crc-32/crc32c')
   const expected = (bytes: Uint8Array): number => buf(bytes) >>> 0
   const bytes = Buffer.alloc(2 * 1024 * 1024, noise)
   t.equal(crc32c(bytes, 3, 1000), expected(bytes.subarray(3, 1000)))
-  t.ok(loadAddon('@node-rs/crc32'))
+  t.ok(nativeCrc32c)
   t.equal(crc32c(bytes), expected(bytes))
+  t.equal(
+    crc32c(bytes, 1000, bytes.length, crc32c(bytes, 0, 1000)),
+    expected(bytes),
+    'in two parts',
+  )
+  t.equal(crc32c(Buffer.alloc(0), 0, 0, 0xffffffff), 0xffffffff, 'an empty part changes nothing')
   fc.assert(
     fc.property(
       fc.nat(64),

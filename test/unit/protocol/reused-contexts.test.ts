@@ -82,9 +82,7 @@ t.test('a zstd frame cannot use the larger window of the frame before it', async
   t.equal(zstd.decompressInto!(streamed(frame, 21), large), 301_000)
   const narrow = streamed(frame, 17)
   t.equal(zstdFrames(narrow)[0]!.windowSize, 128 * 1024)
-  // With the whole frame in one buffer, the WebAssembly decoder never needs a window.
-  const expected = 'zstdCompressSync' in zlib ? undefined : zstd.decompress(narrow, 1e6).length
-  t.equal(zstd.decompressInto!(narrow, large), expected)
+  t.equal(zstd.decompressInto!(narrow, large), undefined)
 })
 
 t.test('a runtime without the undocumented members gets the fallback', async (t) => {

@@ -75,7 +75,7 @@ export class LineBlock {
 
 /**
  * Yields the lines of the input as bytes, in one block per chunk. As in Java and in an import, a line ends at
- * LF, CR or CRLF. `node:readline` is unsuitable for data: it replaces invalid UTF-8, and Node 24's also splits
+ * LF, CR or CRLF. `node:readline` is unsuitable for data: it replaces invalid UTF-8, and it also splits
  * at U+2028 and U+2029.
  *
  * @throws SizeLimitError if a line is longer than `maxLineBytes`

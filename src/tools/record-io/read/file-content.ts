@@ -129,7 +129,7 @@ const inEncoding = (encoding: string, action: string): Reading => ({
   options: { encoding },
 })
 
-/** Some versions of Node decode Windows-1252 as Latin-1. @throws TypeError */
+/** Node's own decoders silently change characters of `euc-kr` and `big5`. @throws TypeError */
 async function namedDecoder(encoding: string): Promise<InstanceType<typeof TextDecoder>> {
   const { normalizeEncoding, TextDecoder } = await import('@exodus/bytes/encoding.js')
   if (normalizeEncoding(encoding) !== null) return new TextDecoder(encoding, { fatal: true })

@@ -128,7 +128,7 @@ for (let seed = 1; seed <= ciOrSoak(2, 100); seed++) {
     t.teardown(() => void host.kill('SIGKILL'))
     const exited = once(host, 'exit')
     const lines = createInterface(host.stdout)[Symbol.asyncIterator]()
-    const address: string = (await lines.next()).value
+    const address: string = (await lines.next()).value!
 
     const clients = PARTITIONS.map(
       (partition) =>

@@ -19,7 +19,7 @@ function fail(): never {
 /** Replaces tap's handling of uncaught exceptions until the test ends. */
 function onUncaught(t: Test, handle: (error: Error) => void): void {
   process.setUncaughtExceptionCaptureCallback(null)
-  process.setUncaughtExceptionCaptureCallback(handle)
+  process.setUncaughtExceptionCaptureCallback((error) => handle(error as Error))
   t.teardown(() => process.setUncaughtExceptionCaptureCallback(null))
 }
 

@@ -81,7 +81,7 @@ const change = (...isr: number[]): IsrChange => ({
   partitionEpoch: 7,
   isr: isr.map((brokerId) => ({ brokerId, brokerEpoch: 100 + brokerId })),
 })
-const settle = (): Promise<void> => new Promise(setImmediate)
+const settle = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))
 
 function createFixture() {
   const clock = new ManualClock()

@@ -33,9 +33,9 @@ const STALLING_BATCHES = 400
 const HEADER = Buffer.from('header')
 const withRegions = skipOnWindows('no regions')
 const EXT4 = 0xef53
-const hasFfi = process.platform === 'linux' && Number.parseInt(process.versions.node, 10) >= 26
+const hasFfi = process.platform === 'linux'
 const withSendfile = {
-  skip: !(hasFfi && statfsSync(tmpdir()).type === EXT4) && 'needs Node 26 and ext4',
+  skip: !(hasFfi && statfsSync(tmpdir()).type === EXT4) && 'needs Linux and ext4',
 }
 const warnings: Error[] = []
 process.on('warning', (warning) => warnings.push(warning))

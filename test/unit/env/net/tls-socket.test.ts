@@ -57,7 +57,7 @@ t.test('data reaches the peer until both sides have closed', async (t) => {
   const { sockets, events, client, text } = await listenTls(t)
   const socket = client()
   const responses: Buffer[] = []
-  socket.on('data', (bytes) => responses.push(bytes))
+  socket.on('data', (bytes: Buffer) => responses.push(bytes))
   socket.write('ping')
   await until(() => text() === 'ping', 'the request')
   const order: string[] = []
@@ -77,7 +77,7 @@ t.test('a half-closed client still gets its response', async (t) => {
   const { sockets, events, client, text } = await listenTls(t)
   const socket = client()
   const responses: Buffer[] = []
-  socket.on('data', (bytes) => responses.push(bytes))
+  socket.on('data', (bytes: Buffer) => responses.push(bytes))
   await once(socket, 'secureConnect')
   socket.end('ping')
   await until(() => events.includes('end'), 'its end')
