@@ -1,5 +1,7 @@
 // Builds the library: a core chunk with everything that `src/index.ts` imports statically, further chunks for the
-// modules behind `import()`, and the ESM and CommonJS entry points, which run them with `library-loader.ts`.
+// modules behind `import()`, and two entry points, which run them with `library-loader.ts`.
+// Runtimes load `index.cjs` for both `import` and `require`, because default Jest cannot require an ES module. Only
+// bundlers select `index.js`, because CommonJS cannot require Node's modules in an ESM bundle.
 import { isAscii } from 'node:buffer'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { basename, join, relative } from 'node:path'

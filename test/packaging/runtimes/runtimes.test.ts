@@ -194,6 +194,16 @@ t.test('Bun', (t) => expectRun(t, [tool('bun'), 'main.mjs'], ALL_OK))
 
 t.test('Deno', (t) => expectRun(t, [tool('deno'), 'run', '--allow-all', 'main.mjs'], ALL_OK))
 
+t.test('import and require give the same classes in every runtime', async (t) => {
+  const script = `import { createRequire } from 'node:module'
+    import { KafkaError } from 'samsa'
+    console.log(String(KafkaError === createRequire(import.meta.url)('samsa').KafkaError))`
+  writeFileSync(join(project, 'both.mjs'), script)
+  for (const runtime of [[process.execPath], [tool('bun')], [tool('deno'), 'run', '--allow-all']]) {
+    await expectRun(t, [...runtime, 'both.mjs'], /^true\n$/)
+  }
+})
+
 t.test('Jest loads features after resetModules() and after teardown', (t) =>
   expectJest(t, { testMatch: ['**/late.spec.cjs'], testEnvironment: './late-environment.cjs' }, 1),
 )
