@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { CompressionTypes, type Producer, type Transaction } from 'kafkajs'
 import { clientOf, producerOf } from './clients/kafkajs.js'
 
@@ -55,7 +55,8 @@ export async function writeHistory(options: HistoryOptions): Promise<() => Promi
   for (const producer of producers) await producer.connect()
   const open = new Map<number, Transaction>()
   let [version, id] = [0, 0]
-  for (const [i, each] of fc.sample(step, { seed, numRuns: steps, unbiased: true }).entries()) {
+  const history = await fc.sample(step, { seed, numRuns: steps, unbiased: true })
+  for (const [i, each] of history.entries()) {
     if (i >= (version * steps) / 3) id = await register(++version)
     if (each.action !== 'write') {
       await open.get(each.producer)?.[each.action]()

@@ -1,6 +1,6 @@
 import { execFileSync, spawnSync } from 'node:child_process'
 import { readdirSync } from 'node:fs'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { commandText } from '../../../src/tools/diagnostics/diagnosis/rules/remedies/command.js'
 import { isPrintable, shellQuote } from '../../../src/util/shell-quote.js'
@@ -11,7 +11,7 @@ import { temporaryDirectory } from '../../support/teardown.js'
 const SHELLS = { sh: [], bash: [], zsh: ['-f'], fish: ['--no-config'] }
 const PIECES = [...` '"\\\\$()&>;*?[]{},~=%#!|-aé\`\n\t\x1b\u202e`, '$(touch made)', 'self', 'ls']
 const piece = fc.constantFrom(...PIECES)
-const names = fc.sample(fc.string({ unit: piece, maxLength: 6 }), { seed: 1, numRuns: 3000 })
+const names = await fc.sample(fc.string({ unit: piece, maxLength: 6 }), { seed: 1, numRuns: 3000 })
 const printable = names.filter(isPrintable)
 const options = skipOnWindows('the quoting is for Unix shells')
 

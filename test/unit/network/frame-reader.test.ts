@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { FrameError, FrameReader } from '../../../src/network/frame-reader.js'
 import { BufferPool } from '../../../src/util/buffer-pool.js'
@@ -15,7 +15,7 @@ const read = (reader: FrameReader, chunk: Buffer): Buffer[] => {
 t.test('frames are independent of chunk boundaries', async (t) => {
   const bodies = fc.array(fc.uint8Array({ maxLength: 5000 }), { minLength: 1, maxLength: 8 })
   const chunkSizes = fc.array(fc.nat(3000), { maxLength: 40 })
-  fc.assert(
+  await fc.assert(
     fc.property(bodies, chunkSizes, (arrays, lengths) => {
       const sent = arrays.map((array) => Buffer.from(array))
       const stream = Buffer.concat(sent.map(sized))
@@ -125,7 +125,7 @@ t.test('no frame is overwritten before it is released', async (t) => {
   const step = fc.record({ connection, sizes, rest: fc.nat(3), releases: fc.array(fc.nat()) })
   let reused = 0
   const seen = new WeakSet<ArrayBufferLike>()
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 10, maxLength: 25 }), (steps) => {
       const memory = new BufferPool()
       const connections = [0, 1, 2].map(() => ({

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { loadAddon } from '../../../src/env/process/native-addon.js'
 import { seededRandom } from '../../../src/env/random.js'
@@ -59,7 +59,7 @@ t.test("Node's CRC-32C equals the portable one", async (t) => {
     'in two parts',
   )
   t.equal(crc32c(Buffer.alloc(0), 0, 0, 0xffffffff), 0xffffffff, 'an empty part changes nothing')
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.nat(64),
       fc.oneof(fc.nat(64), fc.nat(100_000)),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import {
   indentJson,
@@ -26,7 +26,7 @@ t.test('keeps numbers exact and keys in order', async (t) => {
   t.equal(printJson(parseJson('{"b":{"d":1,"c":2},"a":3}'), true), '{"a":3,"b":{"c":2,"d":1}}')
 })
 
-t.test('agrees with JSON.parse on valid and damaged input', async (t) => {
+t.test('agrees with JSON.parse on valid and damaged input', async () => {
   const damage = fc.constantFrom('', ...'{}[],:"\\/-+.0eu \t\n\u0000\u00a0\ufeff')
   const outcome = (parse: () => unknown): unknown => {
     try {
@@ -42,7 +42,7 @@ t.test('agrees with JSON.parse on valid and damaged input', async (t) => {
     const actual = outcome(() => JSON.stringify(JSON.parse(printJson(parseJson(text)))))
     return actual === outcome(() => JSON.stringify(JSON.parse(text)))
   })
-  t.doesNotThrow(() => fc.assert(property, { seed: 1, numRuns: 3000 }))
+  await fc.assert(property, { seed: 1, numRuns: 3000 })
 })
 
 t.test('reports the reason, line and column of an error', async (t) => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { EncodingError, textChunks, textOf, textOrLatin1 } from '../../../src/util/text.js'
 

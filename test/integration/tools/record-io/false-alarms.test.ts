@@ -1,5 +1,5 @@
 // The reader's guards are silent for ordinary data, and their errors have the line and advice that works.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { parseRules } from '../../../../src/controller/rules/rules-file.js'
 import { topicConfigs } from '../../../../src/metadata/config/topic-configs.js'

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import type { Exchange, SentResponse } from '../../../../src/network/interceptor.js'
 import { ApiKey, type ApiName } from '../../../../src/protocol/api-keys.js'
@@ -160,7 +160,7 @@ t.test('the offset of an incremental Fetch survives the eviction', async (t) => 
   )
 })
 
-t.test('the buffer stays ordered and bounded, and reports every eviction', async (t) => {
+t.test('the buffer stays ordered and bounded, and reports every eviction', async () => {
   const request = fc.record({
     bytes: fc.nat(150),
     kind: fc.constantFrom('routine', 'failed', 'other'),
@@ -186,7 +186,7 @@ t.test('the buffer stays ordered and bounded, and reports every eviction', async
       })
     },
   )
-  t.doesNotThrow(() => fc.assert(property, { seed: 1 }))
+  await fc.assert(property, { seed: 1 })
 })
 
 t.test('identical empty fetches share their topics in the journal', async (t) => {

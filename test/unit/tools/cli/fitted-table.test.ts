@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { FittedTable } from '../../../../src/tools/cli/terminal/fitted-table.js'
 import { table } from '../../../../src/tools/cli/terminal/table.js'
@@ -11,7 +11,7 @@ const COLUMNS = [
   { name: 'VALUE', width: 20, isNumber: false, startsLine: true },
 ]
 
-t.test('each line fits, and text is either complete or reported as truncated', async (t) => {
+t.test('each line fits, and text is either complete or reported as truncated', async () => {
   const text = fc.array(fc.constantFrom('a', ',', '김', '👩‍💻', 'e\u0301'), {
     maxLength: 300,
     size: 'max',
@@ -27,7 +27,7 @@ t.test('each line fits, and text is either complete or reported as truncated', a
     assert.equal(shown.endsWith('…'), isTruncated)
     assert.ok(isTruncated || shown.endsWith(characters.join('')))
   })
-  t.doesNotThrow(() => fc.assert(property, { seed: 1, numRuns: 300 }))
+  await fc.assert(property, { seed: 1, numRuns: 300 })
 })
 
 t.test('only the cells that do not fit leave their row', async (t) => {

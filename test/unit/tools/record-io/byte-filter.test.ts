@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import {
   buildBatch,
@@ -106,9 +106,10 @@ function outcomeOf(batches: readonly Buffer[], options: readonly string[][], use
 t.test(
   'rejecting records on their bytes changes neither the results nor the notices',
   async (t) => {
-    const pool = fc
-      .sample(record, { seed: 1, numRuns: 2000 })
-      .map((each) => ({ ...each, timestamp: 0 }))
+    const pool = (await fc.sample(record, { seed: 1, numRuns: 2000 })).map((each) => ({
+      ...each,
+      timestamp: 0,
+    }))
     const batch = fc
       .array(fc.nat(pool.length - 1), { minLength: 1, maxLength: 10 })
       .map((indexes) => buildBatch({ records: indexes.map((index) => pool[index]!) }))
@@ -120,7 +121,7 @@ t.test(
         assert.deepEqual(outcomeOf(batches, options, true), outcomeOf(batches, options, false))
       },
     )
-    t.doesNotThrow(() => fc.assert(property, { seed: 1, numRuns }))
+    await fc.assert(property, { seed: 1, numRuns })
     t.ok(skipped > numRuns / 2, `${skipped} records are skipped`)
   },
 )

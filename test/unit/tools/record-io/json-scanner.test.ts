@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { JsonScanner } from '../../../../src/tools/record-io/json/json-scanner.js'
 import { EXACT_JSON } from '../../../../src/tools/record-io/values/exact-records.js'
@@ -46,6 +46,6 @@ t.test('the scanner agrees with the parsers on all text that it accepts', async 
     assert.equal(scanner.memberText(compact), member === undefined ? member : printJson(member))
     if (scalar !== undefined) assert.equal(String(scalar), textOf(member!))
   })
-  t.doesNotThrow(() => fc.assert(property, { seed: 1, numRuns: 5000 }))
+  await fc.assert(property, { seed: 1, numRuns: 5000 })
   t.ok(accepted > 1500, `${accepted} texts take the fast path`)
 })

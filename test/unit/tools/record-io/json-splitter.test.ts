@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { runToCompletion } from '../../../../src/env/time/scheduler.js'
 import { jsonItems, parseItem } from '../../../../src/tools/record-io/json/json-lines.js'
@@ -32,7 +32,7 @@ t.test('each depth finds the same values at any chunk size', async () => {
       return print(found.map((item) => JSON.parse(item.text))) === print(list)
     })
   }
-  fc.assert(fc.property(values, tricky, fc.nat(2), fc.integer({ min: 1, max: 40 }), finds))
+  await fc.assert(fc.property(values, tricky, fc.nat(2), fc.integer({ min: 1, max: 40 }), finds))
 })
 
 t.test('the rest of a document is validated, with positions in the file', async (t) => {
@@ -68,7 +68,7 @@ t.test('parsing in slices gives the same values and errors', async () => {
       outcome(() => parseJson(text)) === outcome(() => runToCompletion(parseJsonInSlices(text, {})))
     )
   }
-  fc.assert(fc.property(values, fc.nat(100), agrees))
+  await fc.assert(fc.property(values, fc.nat(100), agrees))
 })
 
 t.test('the contents of strings do not count as values', async (t) => {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { buildBatch, shownRecords } from '../../../../src/protocol/records/index.js'
 import {
@@ -54,7 +54,7 @@ const character = fc.constantFrom(...'aZ7 é김😀/<&=\'"\\\n\t\u2028\u202eun')
 const word = fc.array(character, { minLength: 1, maxLength: 6 })
 const writer = fc.constantFrom(...Object.values(WRITERS))
 
-t.test('a search finds each part of a string, whichever library wrote it', async (t) => {
+t.test('a search finds each part of a string, whichever library wrote it', async () => {
   const property = fc.property(word, word, writer, writer, (first, second, write, writeAgain) => {
     const [part, text] = [second.join(''), [...first, ...second].join('')]
     const json = Buffer.from(write({ name: text, n: 1 }))
@@ -77,7 +77,7 @@ t.test('a search finds each part of a string, whichever library wrote it', async
       ),
     )
   })
-  t.doesNotThrow(() => fc.assert(property, { seed: 1, numRuns: ciOrSoak(400, 20_000) }))
+  await fc.assert(property, { seed: 1, numRuns: ciOrSoak(400, 20_000) })
 })
 
 t.test('readable JSON keeps its meaning, and hides no control character', async (t) => {
@@ -85,7 +85,7 @@ t.test('readable JSON keeps its meaning, and hides no control character', async 
     const text = characters.join('')
     assert.equal(JSON.parse(readableJson(write(text))), text)
   })
-  t.doesNotThrow(() => fc.assert(property, { seed: 1, numRuns: 400 }))
+  await fc.assert(property, { seed: 1, numRuns: 400 })
   t.equal(
     readableJson(String.raw`{"a":"\uae40 \ud83d\ude00 \/ \u00`),
     String.raw`{"a":"김 😀 / \u00`,

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import type {
   RecordSource,
@@ -54,7 +54,7 @@ t.test('every pass has the same records, and a complete one is the last to read'
 t.test(
   'records are read again if they are too large, have schemas, or cannot be stored',
   async (t) => {
-    const [row] = fc.sample(rows, { seed: 1, numRuns: 1 })
+    const [row] = await fc.sample(rows, { seed: 1, numRuns: 1 })
     t.equal(await countPasses([[row!]], 1), 4)
     t.equal(await countPasses([[row!], [{ ...row!, avroSchema: '"int"' }]]), 4)
     const full = Object.assign(new RecordSpool(), {

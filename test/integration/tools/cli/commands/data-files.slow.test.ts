@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { startBroker } from '../../../../../src/index.js'
 import { ControlClient } from '../../../../../src/tools/cli/context/control-client.js'
@@ -52,7 +52,7 @@ t.test('imports and seeds detect events, and keep their values exact', async (t)
   }
 })
 
-t.test('an array is split at any chunk boundary', async (t) => {
+t.test('an array is split at any chunk boundary', async () => {
   const property = fc.property(fc.array(fc.json()), fc.nat(), (items, seed) => {
     const [text, splitter] = [` [ ${items.join(',\r\n ')}] `, new JsonSplitter(1)]
     const parts = [text.slice(0, seed % text.length), text.slice(seed % text.length)]
@@ -63,7 +63,7 @@ t.test('an array is split at any chunk boundary', async (t) => {
       found.every(({ text, line }, i) => text === items[i] && line === i + 1)
     )
   })
-  t.doesNotThrow(() => fc.assert(property, { seed: 1 }))
+  await fc.assert(property, { seed: 1 })
 })
 
 t.test('the key and the timestamp come from fields', async (t) => {

@@ -2,7 +2,7 @@
 import { appendFileSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { startBroker } from '../../../../../src/index.js'
 import type { CommandHost } from '../../../../../src/tools/cli/context/command.js'
@@ -103,8 +103,8 @@ t.test('--raw stores any bytes', async (t) => {
   const starts = ['efbbbf61', 'fffe6100', '1f8b08', '61006200'].map((hex) =>
     Buffer.from(hex, 'hex'),
   )
-  for (const first of [...starts, ...fc.sample(line, { seed: 1, numRuns: 5 })]) {
-    const values = [first, ...fc.sample(line, { seed: first.length, numRuns: 20 })]
+  for (const first of [...starts, ...(await fc.sample(line, { seed: 1, numRuns: 5 }))]) {
+    const values = [first, ...(await fc.sample(line, { seed: first.length, numRuns: 20 }))]
     const bytes = Buffer.concat(values.flatMap((value) => [value, Buffer.from('\n')]))
     t.strictSame(await produced(bytes, 50, '--raw'), { exitCode: 0, stderr: '', values })
   }

@@ -1,7 +1,7 @@
 // The commands move records as bytes. The results must be those of decoded records.
 import assert from 'node:assert/strict'
 import { PassThrough } from 'node:stream'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { startBroker } from '../../../../../src/index.js'
 import type { ProduceRequest } from '../../../../../src/protocol/schema/produce.js'
@@ -83,7 +83,7 @@ t.test(
   'a record is printed, exported and resent in the same way, whether it is decoded or not',
   async (t) => {
     const [topic, copy, imported] = [await newTopic(), await newTopic(), await newTopic()]
-    const records = [{ value: 'plain' }, ...fc.sample(record, { seed: 1, numRuns: 5000 })]
+    const records = [{ value: 'plain' }, ...(await fc.sample(record, { seed: 1, numRuns: 5000 }))]
     await broker.topic(topic).produce(...records)
     const format = ['-f', '%t %p %o %T %K %k %S %R %s %h %%\n']
     // With --last, every record is decoded.

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { Kafka, logLevel } from 'kafkajs'
 import t, { type Test } from 'tap'
 import { systemClock } from '../../../../../src/env/time/clock.js'
@@ -61,7 +61,7 @@ test('export followed by import or seed reproduces any records', async (t) => {
     timestamp: fc.oneof(fc.constant(-1), fc.integer({ min: 0, max: 1_700_000_000_000 })),
   })
   // Records are independent, so one large sample replaces many runs.
-  const records = fc.sample(record, { seed: 46, numRuns: 400 })
+  const records = await fc.sample(record, { seed: 46, numRuns: 400 })
   await source.seed({ topics: { t: { partitions: 3, records } } })
   const expected = await contents(source, 't')
 

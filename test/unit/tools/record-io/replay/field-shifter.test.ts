@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import {
   FieldShifter,
@@ -34,13 +34,13 @@ t.test('a date keeps its notation and its zone', async (t) => {
   for (const [old, expected] of DATES) t.equal(shift(`{"at":"${old}"}`), `{"at":"${expected}"}`)
 })
 
-t.test('a rewritten date means the new time, within its precision', async (t) => {
+t.test('a rewritten date means the new time, within its precision', async () => {
   const times = fc.integer({ min: Date.UTC(1990, 0), max: Date.UTC(2049, 0) })
   const property = fc.property(fc.constantFrom(...DATES), times, ([old, , precisionMs], ms) => {
     const errorMs = ms - timestampMs(dateText(old)!.write(ms))!
     return errorMs >= 0 && errorMs < precisionMs
   })
-  t.doesNotThrow(() => fc.assert(property, { seed: 1, numRuns: 500 }))
+  await fc.assert(property, { seed: 1, numRuns: 500 })
 })
 
 t.test('a number keeps its unit, its digits and its quotes', async (t) => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import type { SourceRecord } from '../../../../../src/tools/record-io/read/record-source.js'
 import { mergedByTime, sortedByTime } from '../../../../../src/tools/record-io/replay/time-order.js'

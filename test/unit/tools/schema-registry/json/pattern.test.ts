@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { checkPattern, Pattern } from '../../../../../src/tools/schema-registry/json/pattern.js'
 
@@ -82,7 +82,7 @@ t.test('generated patterns agree with ECMA-262', async () => {
     const theirs = new RegExp(source, `u${flag}`)
     return all.every((text) => ours.test(text) === theirs.test(text))
   }
-  fc.assert(fc.property(sources, fc.constantFrom('', 'i', 's'), texts, agrees), {
+  await fc.assert(fc.property(sources, fc.constantFrom('', 'i', 's'), texts, agrees), {
     numRuns: 200,
     seed: 1,
   })
