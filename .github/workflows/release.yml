@@ -28,6 +28,9 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+      - uses: actions/setup-python@v6
+        with:
+          python-version: '3.15'
       - run: npm ci
       - run: npm run release -- ${TAG:+--tag "$TAG"} npm executable python java spring maven-zip go playground
         env:

@@ -2,6 +2,7 @@ package samsa_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -25,8 +26,8 @@ func (f *failedTest) Logf(format string, args ...any) {
 func (f *failedTest) end() {
 	cleanups := f.cleanups
 	f.cleanups = nil
-	for i := len(cleanups) - 1; i >= 0; i-- {
-		cleanups[i]()
+	for _, cleanup := range slices.Backward(cleanups) {
+		cleanup()
 	}
 }
 

@@ -12,7 +12,7 @@ export function goKitFiles({ root, version }) {
   const header = `${GO_HEADER}${version}. DO NOT EDIT.
 // To update it, run "npm run kit -- go --project DIR" in a checkout of samsa.
 
-//go:build go1.22
+//go:build go1.27
 
 `
   // The tests need files outside of the module.

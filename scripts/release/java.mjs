@@ -30,7 +30,7 @@ export function compileJava({ root, version, folder, withSpring }) {
   })
   if (status !== 0) {
     const cause = error ?? stdout + stderr
-    throw new Error('Failed to compile the Java kit, which requires JDK 17 or later and Maven', {
+    throw new Error('Failed to compile the Java kit, which requires JDK 25 or later and Maven', {
       cause,
     })
   }

@@ -22,7 +22,7 @@ const METADATA = `Metadata-Version: 2.4
 Name: samsa-kafka
 Version: ${pythonVersion(version)}
 License-Expression: Apache-2.0
-Requires-Python: >=3.9
+Requires-Python: >=3.15
 `
 const WHEEL = `Wheel-Version: 1.0
 Generator: samsa

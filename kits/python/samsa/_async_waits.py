@@ -1,7 +1,7 @@
 """The waits as coroutines."""
 
 from collections.abc import Mapping
-from typing import Any, Optional
+from typing import Any
 
 from ._control import ControlClient, given
 from ._errors import issue_warnings
@@ -24,7 +24,7 @@ class AsyncWaits:
     async def wait_for_assignment(self, group_id: str, **options: Any) -> dict[str, Any]:
         return dict(await self._wait("assignment", {"group_id": group_id, **options}))
 
-    async def wait_for_processed(self, group_id: str, topic: Optional[str] = None, **options: Any) -> None:
+    async def wait_for_processed(self, group_id: str, topic: str | None = None, **options: Any) -> None:
         await self._wait("processed", {"group_id": group_id, **given(topic=topic), **options})
 
     async def wait_for_idle(self, *group_ids: str, **options: Any) -> None:

@@ -1,14 +1,12 @@
 """Starts, resets and stops a broker."""
 
-from __future__ import annotations
-
 import copy
 import hashlib
 import os
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from pathlib import Path
-from typing import Any, Optional, Union
+from typing import Any
 
 from ._async_waits import AsyncWaits
 from ._control import TOKEN_VARIABLE, given
@@ -33,24 +31,24 @@ class Samsa(SeedOperations, RecordOperations, FaultOperations):
     """
 
     # For an isolated broker: the broker that started it, and its path in that broker's control API.
-    _host: Optional[Samsa] = None
+    _host: Samsa | None = None
     _path = ""
     _is_closed = False
 
     def __init__(
         self,
         *options: str,
-        seed: Union[Seed, Sequence[Seed], None] = None,
-        config: Optional[Mapping[str, Any]] = None,
-        clock: Optional[str] = None,
-        as_version: Optional[str] = None,
+        seed: Seed | Sequence[Seed] | None = None,
+        config: Mapping[str, Any] | None = None,
+        clock: str | None = None,
+        as_version: str | None = None,
         tls: bool = False,
-        users: Optional[Mapping[str, str]] = None,
-        iam_users: Optional[Mapping[str, str]] = None,
+        users: Mapping[str, str] | None = None,
+        iam_users: Mapping[str, str] | None = None,
         schema_registry: bool = False,
-        control_token: Optional[str] = None,
-        profile: Optional[str] = None,
-        project: Union[str, os.PathLike[str], None] = None,
+        control_token: str | None = None,
+        profile: str | None = None,
+        project: str | os.PathLike[str] | None = None,
         fail_on_warnings: bool = False,
     ):
         """Starts a broker.
@@ -84,7 +82,7 @@ class Samsa(SeedOperations, RecordOperations, FaultOperations):
         if as_version is not None:
             arguments += ["--as-version", as_version]
         self._users = dict(users or {})
-        self._logins: dict[Optional[str], dict[str, str]] = {}
+        self._logins: dict[str | None, dict[str, str]] = {}
         for user, password in self._users.items():
             arguments += ["--user", f"{user}:{password}"]
         for key_id, secret in (iam_users or {}).items():
@@ -109,7 +107,7 @@ class Samsa(SeedOperations, RecordOperations, FaultOperations):
             self.control_url = ready["controlUrl"]
             self.control_token = ready["controlToken"]
             #: Path of the CA certificate that clients must trust; None without TLS.
-            self.ca_file: Optional[str] = ready["caFile"]
+            self.ca_file: str | None = ready["caFile"]
             for login in ready["logins"]:
                 self._add_login(login["user"], Path(login["kcat"]))
             if seed is not None:
@@ -119,7 +117,7 @@ class Samsa(SeedOperations, RecordOperations, FaultOperations):
             self.close()
             raise
 
-    def _add_login(self, user: Optional[str], path: Path) -> None:
+    def _add_login(self, user: str | None, path: Path) -> None:
         """Reads one user's librdkafka settings."""
         settings = dict(line.split("=", 1) for line in path.read_text("utf-8").split("\n") if "=" in line)
         self._logins[user] = settings
@@ -159,7 +157,7 @@ class Samsa(SeedOperations, RecordOperations, FaultOperations):
         """The waits as coroutines, which do not block the event loop: ``await samsa.aio.wait_for_idle()``."""
         return AsyncWaits(self)
 
-    def client_config(self, user: Optional[str] = None, **more: Any) -> dict[str, Any]:
+    def client_config(self, user: str | None = None, **more: Any) -> dict[str, Any]:
         """Returns confluent-kafka settings with short reconnect backoffs.
 
         :param user: the user to authenticate as (default: the first of ``users``)
@@ -174,7 +172,7 @@ class Samsa(SeedOperations, RecordOperations, FaultOperations):
             **more,
         }
 
-    def _security(self, user: Optional[str]) -> dict[str, str]:
+    def _security(self, user: str | None) -> dict[str, str]:
         if not self._logins:
             return {}
         first = next(iter(self._logins.values()))
@@ -192,7 +190,7 @@ class Samsa(SeedOperations, RecordOperations, FaultOperations):
         issue_warnings(self._request("POST", "/reset", query={"keep_topics": keep_topics}))
 
     @contextmanager
-    def test_scope(self, reset: str = "all", name: Optional[str] = None) -> Iterator[Samsa]:
+    def test_scope(self, reset: str = "all", name: str | None = None) -> Iterator[Samsa]:
         """Resets the broker, and reverts the block's seeds, faults and changes to the clock at its end.
 
         :param reset: ``"all"``, ``"keep-topics"`` or ``"none"``

@@ -1,8 +1,5 @@
 """The HTTP client of the control API."""
 
-from __future__ import annotations
-
-import asyncio
 import base64
 import json
 import os
@@ -11,10 +8,11 @@ from datetime import date
 from http.client import HTTPResponse
 from io import BytesIO
 from types import SimpleNamespace
-from typing import Any, Optional
+from typing import Any
 from urllib.error import HTTPError
 from urllib.parse import quote, urlencode, urlsplit
 from urllib.request import ProxyHandler, Request, build_opener
+lazy import asyncio
 
 from ._errors import parse_error
 from ._names import json_names
@@ -30,9 +28,9 @@ _opener = build_opener(ProxyHandler({}))
 class ControlClient:
     control_url: str
     #: The token that is sent to the HTTP API; None if it requires none.
-    control_token: Optional[str]
+    control_token: str | None
 
-    def call(self, method: str, path: str, body: Optional[Mapping[str, Any]] = None) -> Any:
+    def call(self, method: str, path: str, body: Mapping[str, Any] | None = None) -> Any:
         """Sends a request to the control API, which is described at ``/openapi.json``."""
         data = None if body is None else json.dumps(body, default=json_value).encode()
         return self._send(method, path, data, "application/json")
@@ -42,8 +40,8 @@ class ControlClient:
         method: str,
         path: str,
         *,
-        query: Optional[Mapping[str, Any]] = None,
-        body: Optional[Mapping[str, Any]] = None,
+        query: Mapping[str, Any] | None = None,
+        body: Mapping[str, Any] | None = None,
     ) -> Any:
         """Like :meth:`call`, with Python's names in the options and in errors."""
         if query is not None:
@@ -51,7 +49,7 @@ class ControlClient:
         data = None if body is None else _json_body(body)
         return self._send(method, path, data, "application/json", has_options=True)
 
-    def _send(self, method: str, path: str, data: Optional[bytes], media_type: str, has_options: bool = False) -> Any:
+    def _send(self, method: str, path: str, data: bytes | None, media_type: str, has_options: bool = False) -> Any:
         headers = {} if data is None else {"Content-Type": media_type}
         if self.control_token is not None:
             headers["Authorization"] = f"Bearer {self.control_token}"

@@ -1,7 +1,5 @@
 """Fault injection."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ._control import path_segment

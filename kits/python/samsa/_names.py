@@ -1,7 +1,5 @@
 """Converts the names of options between Python and the control API."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Mapping
 from typing import Any

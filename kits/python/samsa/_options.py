@@ -2,11 +2,11 @@
 
 import os
 from collections.abc import Mapping, Sequence
-from typing import Any, Literal, Optional, TypedDict, Union
+from typing import Any, Literal, TypedDict
 
 from ._results import GroupState
 
-Seed = Union[Mapping[str, Any], str, os.PathLike[str]]
+Seed = Mapping[str, Any] | str | os.PathLike[str]
 FaultKind = Literal[
     "error",
     "delay",
@@ -30,30 +30,30 @@ FaultKind = Literal[
 class SamsaOptions(TypedDict, total=False):
     """The keyword arguments of :class:`Samsa`, for the fixture ``samsa_options``."""
 
-    seed: Union[Seed, Sequence[Seed], None]
-    config: Optional[Mapping[str, Any]]
-    clock: Optional[str]
-    as_version: Optional[str]
+    seed: Seed | Sequence[Seed] | None
+    config: Mapping[str, Any] | None
+    clock: str | None
+    as_version: str | None
     tls: bool
-    users: Optional[Mapping[str, str]]
-    iam_users: Optional[Mapping[str, str]]
+    users: Mapping[str, str] | None
+    iam_users: Mapping[str, str] | None
     schema_registry: bool
-    control_token: Optional[str]
-    profile: Optional[str]
-    project: Union[str, os.PathLike[str], None]
+    control_token: str | None
+    profile: str | None
+    project: str | os.PathLike[str] | None
     fail_on_warnings: bool
 
 
 class SchemaOptions(TypedDict, total=False):
-    key_schema: Union[str, Mapping[str, Any], None]
-    value_schema: Union[str, Mapping[str, Any], None]
+    key_schema: str | Mapping[str, Any] | None
+    value_schema: str | Mapping[str, Any] | None
 
 
 class RecordQuery(TypedDict, total=False):
     partition: int
     from_: int
-    from_time: Union[int, str]
-    until_time: Union[int, str]
+    from_time: int | str
+    until_time: int | str
     max: int
     isolation: Literal["read_uncommitted", "read_committed"]
     decode: bool
@@ -94,8 +94,8 @@ class RecordFilter(TypedDict, total=False):
 class FaultOptions(TypedDict, total=False):
     """The options of all kinds of faults. The broker rejects those that a kind does not have."""
 
-    api: Union[str, Sequence[str]]
-    error: Union[str, int]
+    api: str | Sequence[str]
+    error: str | int
     message: str
     when: Literal["before", "after"]
     ms: float

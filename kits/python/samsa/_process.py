@@ -1,7 +1,5 @@
 """Runs the samsa executable."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,9 +1,7 @@
 """Writes records, and reads records, offsets and the journal."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
-from typing import Any, Union
+from typing import Any
 
 from ._control import ControlClient, given, path_segment
 from ._errors import SamsaError
@@ -17,7 +15,7 @@ ALL_RECORDS = 2**31 - 1
 
 
 class RecordOperations(ControlClient):
-    def produce(self, topic: str, *values: Union[str, bytes, Mapping[str, Any]], **schemas: Any) -> None:
+    def produce(self, topic: str, *values: str | bytes | Mapping[str, Any], **schemas: Any) -> None:
         """Produces strings, bytes, or records such as ``{"key": "a", "value": b"b", "partition": 0}``.
 
         ``key_schema`` and ``value_schema`` name the subjects to serialize with (default: those of the topic's seed).

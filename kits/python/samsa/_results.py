@@ -1,6 +1,6 @@
 """The control API's results. They are plain dictionaries with its field names."""
 
-from typing import Any, Literal, TypedDict, Union
+from typing import Any, Literal, NotRequired, TypedDict
 
 # Marks a field that can be None. Unlike with Optional, json.loads(record["value"]) passes mypy without a check.
 MaybeNone = Any
@@ -11,25 +11,15 @@ GroupState = Literal[
 ShareState = Literal["available", "acquired", "acknowledged", "archived"]
 
 
-class _OptionalHeaderFields(TypedDict, total=False):
-    valueBase64: str
-
-
-class Header(_OptionalHeaderFields):
+class Header(TypedDict):
     """A record header. ``valueBase64`` is present if the value is not UTF-8."""
 
     name: str
-    value: Union[str, MaybeNone]
+    value: str | MaybeNone
+    valueBase64: NotRequired[str]
 
 
-class _OptionalRecordFields(TypedDict, total=False):
-    keyBase64: str
-    valueBase64: str
-    decodedKey: Any
-    decodedValue: Any
-
-
-class Record(_OptionalRecordFields):
+class Record(TypedDict):
     """A record as consumers see it. The ``value`` of a tombstone is None.
 
     ``keyBase64`` and ``valueBase64`` are present if the bytes are not UTF-8, and ``decodedKey`` and
@@ -41,12 +31,16 @@ class Record(_OptionalRecordFields):
     offset: int
     timestampMs: int
     timestampType: Literal["CreateTime", "LogAppendTime"]
-    key: Union[str, MaybeNone]
-    value: Union[str, MaybeNone]
+    key: str | MaybeNone
+    value: str | MaybeNone
     headers: list[Header]
     producerId: int
     producerEpoch: int
     isTransactional: bool
+    keyBase64: NotRequired[str]
+    valueBase64: NotRequired[str]
+    decodedKey: NotRequired[Any]
+    decodedValue: NotRequired[Any]
 
 
 class ShareRecord(Record):
@@ -54,8 +48,8 @@ class ShareRecord(Record):
 
     state: ShareState
     deliveryCount: int
-    memberId: Union[str, MaybeNone]
-    lockedUntilMs: Union[int, MaybeNone]
+    memberId: str | MaybeNone
+    lockedUntilMs: int | MaybeNone
 
 
 class Assignment(TypedDict):
@@ -63,17 +57,14 @@ class Assignment(TypedDict):
     partitions: list[int]
 
 
-class _OptionalMemberFields(TypedDict, total=False):
-    tasks: dict[Literal["active", "standby", "warmup"], list[str]]
-
-
-class Member(_OptionalMemberFields):
+class Member(TypedDict):
     memberId: str
-    instanceId: Union[str, MaybeNone]
+    instanceId: str | MaybeNone
     clientId: str
     clientHost: str
     subscription: list[str]
     assignment: list[Assignment]
+    tasks: NotRequired[dict[Literal["active", "standby", "warmup"], list[str]]]
 
 
 class Group(TypedDict):
@@ -88,39 +79,29 @@ class PartitionLag(TypedDict):
 
     topic: str
     partition: int
-    lag: Union[int, MaybeNone]
+    lag: int | MaybeNone
 
 
 class CommittedOffset(PartitionLag):
     offset: int
-    metadata: Union[str, MaybeNone]
+    metadata: str | MaybeNone
 
 
-class _OptionalOffsetsFields(TypedDict, total=False):
-    usesLocalReplicas: bool
-
-
-class GroupOffsets(_OptionalOffsetsFields):
+class GroupOffsets(TypedDict):
     offsets: list[CommittedOffset]
     uncommitted: list[PartitionLag]
-    lag: Union[int, MaybeNone]
+    lag: int | MaybeNone
+    usesLocalReplicas: NotRequired[bool]
 
 
-class _OptionalReasonFields(TypedDict, total=False):
-    topic: str
-    partition: int
-
-
-class JournalReason(_OptionalReasonFields):
+class JournalReason(TypedDict):
     kind: str
     message: str
+    topic: NotRequired[str]
+    partition: NotRequired[int]
 
 
-class _OptionalEntryFields(TypedDict, total=False):
-    reasons: list[JournalReason]
-
-
-class JournalEntry(_OptionalEntryFields):
+class JournalEntry(TypedDict):
     """A client request with its response. Both have the protocol's field names."""
 
     number: int
@@ -128,15 +109,16 @@ class JournalEntry(_OptionalEntryFields):
     api: str
     version: int
     correlationId: int
-    clientId: Union[str, MaybeNone]
+    clientId: str | MaybeNone
     connection: str
     listener: str
     atMs: int
-    outcome: Union[Literal["answered", "unanswered", "disconnected"], MaybeNone]
-    durationMs: Union[float, MaybeNone]
+    outcome: Literal["answered", "unanswered", "disconnected"] | MaybeNone
+    durationMs: float | MaybeNone
     errors: list[str]
     faults: list[int]
     requestBytes: int
     responseBytes: int
     request: dict[str, Any]
-    response: Union[dict[str, Any], MaybeNone]
+    response: dict[str, Any] | MaybeNone
+    reasons: NotRequired[list[JournalReason]]

@@ -1,13 +1,10 @@
 """Loads seeds."""
 
-from __future__ import annotations
-
 import codecs
 import json
 import os
 import subprocess
 from pathlib import Path
-from typing import Optional
 
 from ._control import TOKEN_VARIABLE, ControlClient, json_value, path_segment
 from ._errors import SamsaError
@@ -32,7 +29,7 @@ SEED_MEDIA_TYPES = {
 
 
 class SeedOperations(ControlClient):
-    schema_registry_url: Optional[str]
+    schema_registry_url: str | None
 
     def topics(self, *names: str) -> None:
         """Adds empty topics to the seed."""
@@ -60,7 +57,7 @@ class SeedOperations(ControlClient):
             # A clone with schemas enables the registry.
             self.schema_registry_url = self.call("GET", "/health").get("schemaRegistryUrl")
 
-    def _post_seed(self, content: bytes, media_type: Optional[str], topic: str) -> bool:
+    def _post_seed(self, content: bytes, media_type: str | None, topic: str) -> bool:
         """Sends a seed in one request. Returns False if it is binary, is too large or names other files."""
         if media_type is None or len(content) > MAX_BODY_BYTES or not _is_text(content):
             return False

@@ -1,10 +1,8 @@
 """The waits. They time out after ``timeout_ms`` (default: 10 seconds)."""
 
-from __future__ import annotations
-
-import asyncio
 from collections.abc import Mapping, Sequence
-from typing import Any, Optional
+from typing import Any
+lazy import asyncio
 
 from ._control import ControlClient, given
 from ._errors import SamsaError, issue_warnings
@@ -22,7 +20,7 @@ class Waits(ControlClient):
         """Waits until a group's members fetch from all partitions of their topics, and returns the group."""
         return dict(self._wait("assignment", {"group_id": group_id, **options}))
 
-    def wait_for_processed(self, group_id: str, topic: Optional[str] = None, **options: Any) -> None:
+    def wait_for_processed(self, group_id: str, topic: str | None = None, **options: Any) -> None:
         """Waits until a group has committed all records, optionally of one topic only.
 
         Fails if the group has skipped records of this test, unless ``allow_skipped`` is true.

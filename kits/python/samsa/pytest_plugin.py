@@ -43,7 +43,7 @@ def samsa(samsa_session: Samsa, samsa_reset_mode: str) -> Iterator[Samsa]:
 
 
 @pytest.hookimpl(hookwrapper=True)
-def pytest_fixture_setup(fixturedef: Any) -> Generator[None, Any, None]:
+def pytest_fixture_setup(fixturedef: Any) -> Generator[None, Any]:
     """Makes pytest recreate ``samsa_session``, and the fixtures that use it, if a test has other options.
 
     By default, pytest reuses a session fixture even if another directory overrides one of its arguments.
@@ -60,7 +60,7 @@ def pytest_fixture_setup(fixturedef: Any) -> Generator[None, Any, None]:
 
 
 @pytest.hookimpl(hookwrapper=True)
-def pytest_runtest_makereport(item: Any) -> Generator[None, Any, None]:
+def pytest_runtest_makereport(item: Any) -> Generator[None, Any]:
     """Adds the report of each broker fixture to a failure, before the fixtures close their clients."""
     result = (yield).get_result()
     if not result.failed or result.when == "teardown":

@@ -5,11 +5,9 @@ The types are opt-in, because they reject some correct code, such as a record th
 
 # mypy: disable-error-code="override"
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Unpack
 
 import samsa
 
@@ -66,7 +64,6 @@ __all__ = [
 ]
 
 if TYPE_CHECKING:
-    from typing_extensions import Unpack
 
     class Samsa(samsa.Samsa):
         def produce(

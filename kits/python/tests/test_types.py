@@ -1,20 +1,11 @@
 import ast
 import inspect
-import textwrap
 from typing import get_type_hints
 
 import pytest
 
 import samsa as kit
 from samsa import typed
-
-
-def written_annotations(definition):
-    """Reads the source, because Python 3.14 and later show Optional[X] as X | None."""
-    for node in ast.walk(ast.parse(textwrap.dedent(inspect.getsource(definition)))):
-        annotation = getattr(node, "annotation", None) or getattr(node, "returns", None)
-        if annotation:
-            yield ast.unparse(annotation)
 
 
 def test_a_star_import_adds_no_common_names():
@@ -25,8 +16,6 @@ def test_a_star_import_adds_no_common_names():
 def test_annotations_can_be_evaluated(owner):
     for each in [owner, *dict(inspect.getmembers(owner, inspect.isfunction)).values()]:
         get_type_hints(each)
-        # Python 3.9 cannot evaluate this syntax.
-        assert [text for text in written_annotations(each) if "|" in text] == []
 
 
 @pytest.mark.parametrize("name", ["Samsa", "AsyncWaits", "Fault"])

@@ -1,8 +1,7 @@
 """Checked by mypy, which also reports each ignore comment that suppresses no error."""
 
 import json
-
-from typing_extensions import assert_type
+from typing import assert_type
 
 from samsa.typed import Samsa, SamsaOptions
 

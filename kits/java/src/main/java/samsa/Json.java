@@ -138,33 +138,35 @@ final class Json {
   }
 
   private static void write(Object value, StringBuilder json) {
-    if (value instanceof Map<?, ?> members) {
-      String separator = "{";
-      for (Map.Entry<?, ?> member : members.entrySet()) {
-        json.append(separator);
-        write(member.getKey().toString(), json);
-        write(member.getValue(), json.append(':'));
-        separator = ",";
+    switch (value) {
+      case null -> json.append("null");
+      case Number _, Boolean _ -> json.append(value);
+      case Map<?, ?> members -> {
+        String separator = "{";
+        for (Map.Entry<?, ?> member : members.entrySet()) {
+          json.append(separator);
+          write(member.getKey().toString(), json);
+          write(member.getValue(), json.append(':'));
+          separator = ",";
+        }
+        json.append(members.isEmpty() ? "{}" : "}");
       }
-      json.append(members.isEmpty() ? "{}" : "}");
-    } else if (value instanceof Iterable<?> elements) {
-      json.append('[');
-      String separator = "";
-      for (Object element : elements) {
-        write(element, json.append(separator));
-        separator = ",";
+      case Iterable<?> elements -> {
+        json.append('[');
+        String separator = "";
+        for (Object element : elements) {
+          write(element, json.append(separator));
+          separator = ",";
+        }
+        json.append(']');
       }
-      json.append(']');
-    } else if (value instanceof CharSequence string) {
-      json.append('"');
-      string.chars().forEach(unit -> writeUnit((char) unit, json));
-      json.append('"');
-    } else if (value instanceof byte[] bytes) {
-      write(Map.of("base64", Base64.getEncoder().encodeToString(bytes)), json);
-    } else if (value == null || value instanceof Number || value instanceof Boolean) {
-      json.append(value);
-    } else {
-      throw new IllegalArgumentException(
+      case CharSequence string -> {
+        json.append('"');
+        string.chars().forEach(unit -> writeUnit((char) unit, json));
+        json.append('"');
+      }
+      case byte[] bytes -> write(Map.of("base64", Base64.getEncoder().encodeToString(bytes)), json);
+      default -> throw new IllegalArgumentException(
           "Cannot serialize " + value.getClass().getName() + " as JSON; convert it to a string or a map");
     }
   }
