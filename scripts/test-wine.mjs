@@ -1,5 +1,5 @@
 // node scripts/test-wine.mjs [ARGUMENTS of scripts/test.mjs]
-// Runs tests with Windows Node under Wine. They are compiled on Linux, because esbuild does not start under Wine 8.
+// Runs tests with Windows Node under Wine. They are compiled on Linux, because the checkout has no esbuild for Windows.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { openSync, rmSync } from 'node:fs'
@@ -10,7 +10,7 @@ import { missingTool, toolEnvironment } from './test/tools.mjs'
 
 const OUTPUT = 'build/wine-output.txt'
 
-const missing = await missingTool({ tools: ['wine', 'windows node'] }, true)
+const missing = await missingTool({ tools: ['Wine and Windows Node'] }, true)
 if (missing !== undefined) throw new Error(`Failed to install ${missing}`)
 await compile({ withCommand: true })
 await buildTap()

@@ -10,9 +10,3 @@ process.execArgv = []
 const unusedHook = { enable: () => unusedHook, disable: () => unusedHook }
 asyncHooks.createHook = () => unusedHook
 Module.syncBuiltinESMExports()
-
-// Wine 8 fails to connect a socket whose TCP keep-alive delay is set, as kafkajs and fetch do.
-if (process.env.WINEHOMEDIR)
-  require('node:net').Socket.prototype.setKeepAlive = function () {
-    return this
-  }

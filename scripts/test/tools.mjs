@@ -3,6 +3,7 @@ import { spawn, spawnSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
+import { NODE_VERSION } from '../release/platforms.mjs'
 
 const sudo = process.getuid?.() === 0 ? '' : 'sudo '
 const cache = join(homedir(), '.cache')
@@ -121,16 +122,13 @@ const tools = {
       `${sudo}DEBIAN_FRONTEND=noninteractive apt-get install -qy --no-install-recommends tshark`,
     ],
   },
-  wine: {
-    present: () => succeeds('command -v wine'),
+  'Wine and Windows Node': {
+    present: () => existsSync(join(wineHome, `done-${NODE_VERSION}`)),
     install: [
       `${sudo}apt-get update -q`,
-      `${sudo}DEBIAN_FRONTEND=noninteractive apt-get install -qy --no-install-recommends wine wine64`,
+      `${sudo}apt-get install -qy --no-install-recommends debian-archive-keyring mmdebstrap patchelf`,
+      `sh scripts/test/install-windows-node.sh '${wineHome}' ${NODE_VERSION}`,
     ],
-  },
-  'windows node': {
-    present: () => existsSync(join(wineHome, 'done')),
-    install: [`sh scripts/test/install-windows-node.sh '${wineHome}'`],
   },
   chromium: {
     present: () => existsSync(toolEnvironment.SAMSA_TEST_CHROMIUM),

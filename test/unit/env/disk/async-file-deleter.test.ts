@@ -50,20 +50,16 @@ t.test('deleting many files or a directory leaves threads for other work', async
   t.strictSame(fs.readdirSync(root, { recursive: true }), ['kept'])
 })
 
-t.test(
-  'deleting a link keeps its target',
-  skipUnderWine('Wine 8 cannot create links'),
-  async (t) => {
-    const root = temporaryDirectory(t)
-    const [file] = createFiles(join(root, 'kept'), 1)
-    createFiles(join(root, 'gone'), 1)
-    for (const link of ['link', 'gone/link'])
-      fs.symlinkSync(join(root, 'kept'), join(root, link), 'junction')
-    await deleteAll([join(root, 'link'), join(root, 'gone')])
-    t.strictSame(fs.readdirSync(root), ['kept'])
-    t.ok(fs.existsSync(file!))
-  },
-)
+t.test('deleting a link keeps its target', skipUnderWine('Wine cannot create links'), async (t) => {
+  const root = temporaryDirectory(t)
+  const [file] = createFiles(join(root, 'kept'), 1)
+  createFiles(join(root, 'gone'), 1)
+  for (const link of ['link', 'gone/link'])
+    fs.symlinkSync(join(root, 'kept'), join(root, link), 'junction')
+  await deleteAll([join(root, 'link'), join(root, 'gone')])
+  t.strictSame(fs.readdirSync(root), ['kept'])
+  t.ok(fs.existsSync(file!))
+})
 
 t.test(
   'a failed deletion is reported and blocks no others',

@@ -4,6 +4,7 @@ import { MemoryNetwork } from '../../../../src/env/net/memory-network.js'
 import { NetworkError, type NetworkSocket } from '../../../../src/env/net/network.js'
 import { systemNetwork } from '../../../../src/env/net/node-network.js'
 import { VirtualClock } from '../../../../src/env/time/virtual-clock.js'
+import { skipUnderWine } from '../../../support/platform.js'
 import { until } from '../../../support/until.js'
 import { socketPair } from '../socket-pair.js'
 
@@ -140,15 +141,19 @@ t.test('a half-closed peer can still receive data', async (t) => {
   t.strictSame(connection.events, ['end', 'close'])
 })
 
-t.test('data sent before a reset is delivered, also to a paused socket', async (t) => {
-  const connection = await socketPair(t)
-  connection.socket.pause()
-  await new Promise((resolve) => connection.client.write('before', resolve))
-  connection.client.resetAndDestroy()
-  connection.socket.resume()
-  await until(() => connection.events.length > 0)
-  t.equal(connection.received().toString(), 'before')
-})
+t.test(
+  'data sent before a reset is delivered, also to a paused socket',
+  skipUnderWine('Wine discards it'),
+  async (t) => {
+    const connection = await socketPair(t)
+    connection.socket.pause()
+    await new Promise((resolve) => connection.client.write('before', resolve))
+    connection.client.resetAndDestroy()
+    connection.socket.resume()
+    await until(() => connection.events.length > 0)
+    t.equal(connection.received().toString(), 'before')
+  },
+)
 
 t.test('the progress of a write is visible', async (t) => {
   const connection = await socketPair(t)

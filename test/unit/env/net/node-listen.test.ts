@@ -3,7 +3,8 @@ import net from 'node:net'
 import t from 'tap'
 import { listen } from '../../../../src/env/net/node-listen.js'
 
-const create = () => net.createServer((socket) => socket.end('hello'))
+/** Ignores socket errors, because a client can reset its connection. */
+const create = () => net.createServer((socket) => socket.on('error', () => {}).end('hello'))
 
 t.test('a port is bound, and a used or invalid port is rejected', async (t) => {
   const server = create()
@@ -56,7 +57,7 @@ for (const [other, own] of [
 ] as const) {
   t.test(`macOS and Windows refuse '${own}' beside a listener on ${other}`, async (t) => {
     const server = create().listen(0, other)
-    server.on('connection', (socket) => socket.on('error', () => {}).resume())
+    server.on('connection', (socket) => socket.resume())
     await once(server, 'listening')
     const { port } = server.address() as net.AddressInfo
     for (const platform of ['darwin', 'win32']) {

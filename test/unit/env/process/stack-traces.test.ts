@@ -7,7 +7,7 @@ import t, { type Test } from 'tap'
 import { mapStackTraces, SourceMapIndex } from '../../../../src/env/process/stack-traces.js'
 import { skipUnderWine } from '../../../support/platform.js'
 
-const USES_ESBUILD = skipUnderWine('esbuild does not start under Wine 8')
+const USES_ESBUILD = skipUnderWine('the checkout has esbuild only for Linux')
 
 const SOURCE = `interface Unused {}
 function fail(reason: string): Error {
