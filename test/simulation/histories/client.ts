@@ -164,7 +164,7 @@ export class Client {
       records.push(...committed)
       const { lastStableOffset, highWatermark } = fetched
       if (next === fetchOffset || next >= lastStableOffset)
-        return { records, hasOpenTransaction: lastStableOffset < highWatermark }
+        return { records, highWatermark, hasOpenTransaction: lastStableOffset < highWatermark }
       fetchOffset = next
     }
   }

@@ -1,4 +1,4 @@
-import { type Commit, type Contents, readable } from './contents.js'
+import { type Commit, type Contents, type Entry, hasHadRecords, readable } from './contents.js'
 
 export interface ReadRecord {
   readonly value: string
@@ -8,6 +8,7 @@ export interface ReadRecord {
 export interface ReadPartition {
   readonly replicas: number
   readonly records: readonly ReadRecord[]
+  readonly highWatermark: number
   readonly hasOpenTransaction: boolean
 }
 
@@ -33,25 +34,38 @@ function recordDifference(expected: Contents, actual: Observation): string | und
     const partitions = actual.topics.get(name)!
     if (partitions.length !== topic.partitions.length)
       return `wrong partition count: ${name} has ${partitions.length}`
-    for (const [index, { replicas, records, hasOpenTransaction }] of partitions.entries()) {
-      const entries = readable(topic.partitions[index]!)
-      const wanted = entries.map(({ value }) => value)
-      const found = records.map(({ value }) => value)
-      const details = `${name}-${index} has [${found}] instead of [${wanted}]`
-      if (wanted.some((value) => !found.includes(value))) return `missing record: ${details}`
-      if (found.length > wanted.length) return `extra record: ${details}`
-      if (found.join() !== wanted.join()) return `wrong order: ${details}`
-      for (const [i, { value, offset }] of entries.entries()) {
-        if (offset === undefined || offset === records[i]!.offset) continue
-        return `moved record: ${value} in ${name}-${index} is at ${records[i]!.offset} instead of ${offset}`
-      }
-      if (hasOpenTransaction !== topic.partitions[index]!.some(({ state }) => state === 'open'))
-        return `${hasOpenTransaction ? 'extra' : 'missing'} open transaction: in ${name}-${index}`
-      if (replicas !== topic.replicas)
-        return `wrong replication factor: ${name} has ${replicas} instead of ${topic.replicas}`
+    for (const [index, partition] of partitions.entries()) {
+      const difference = partitionDifference(
+        `${name}-${index}`,
+        topic.partitions[index]!,
+        partition,
+      )
+      if (difference !== undefined) return difference
+      if (partition.replicas !== topic.replicas)
+        return `wrong replication factor: ${name} has ${partition.replicas} instead of ${topic.replicas}`
     }
   }
   return undefined
+}
+
+function partitionDifference(
+  name: string,
+  expected: readonly Entry[],
+  { records, hasOpenTransaction }: ReadPartition,
+): string | undefined {
+  const entries = readable(expected)
+  const wanted = entries.map(({ value }) => value)
+  const found = records.map(({ value }) => value)
+  const details = `${name} has [${found}] instead of [${wanted}]`
+  if (wanted.some((value) => !found.includes(value))) return `missing record: ${details}`
+  if (found.length > wanted.length) return `extra record: ${details}`
+  if (found.join() !== wanted.join()) return `wrong order: ${details}`
+  for (const [i, { value, offset }] of entries.entries()) {
+    if (offset === undefined || offset === records[i]!.offset) continue
+    return `moved record: ${value} in ${name} is at ${records[i]!.offset} instead of ${offset}`
+  }
+  if (hasOpenTransaction === expected.some(({ state }) => state === 'open')) return undefined
+  return `${hasOpenTransaction ? 'extra' : 'missing'} open transaction: in ${name}`
 }
 
 function commitDifference(expected: Contents, actual: Observation): string | undefined {
@@ -74,6 +88,13 @@ function offsetOf({ topic, partition, offset, anchor }: Commit, actual: Observat
   const { records } = actual.topics.get(topic)![partition]!
   return Math.max(0, records.find(({ value }) => value === anchor)!.offset + offset!)
 }
+
+/** Distinguishes contents with the same readable records: a topic may have had others, such as aborted ones. */
+export const hasSamePast = ({ topics }: Contents, actual: Observation): boolean =>
+  [...actual.topics].every(
+    ([name, partitions]) =>
+      hasHadRecords(topics.get(name)) === partitions.some(({ highWatermark }) => highWatermark > 0),
+  )
 
 /** Copies the offsets that the model does not predict from a matching observation. From then on, they must not change. */
 export function learnOffsets(contents: Contents, actual: Observation): void {

@@ -186,7 +186,12 @@ export function addSeeds(
   for (const [entries, entry] of open) entries.push(entry)
 }
 
-function addOffsets(contents: Contents, groupId: string, offsets: Record<string, number>, skipped: Skipped): void {
+function addOffsets(
+  contents: Contents,
+  groupId: string,
+  offsets: Record<string, number>,
+  skipped: Skipped,
+): void {
   for (const [topic, offset] of Object.entries(offsets)) {
     if (skipped.offsets?.has(topic)) continue
     for (let partition = 0; partition < PARTITIONS[topic]!; partition++)

@@ -8,6 +8,7 @@ export const PRODUCER_KINDS = ['plain', 'idempotent', 'transactional', 'transact
 export type ProducerKind = (typeof PRODUCER_KINDS)[number]
 
 const TRANSACTION_TIMEOUT_MS = 900_000
+const PRODUCER_ID_EXPIRATION_MS = 86_400_000
 const FENCED = new Set<number>([
   ErrorCode.PRODUCER_FENCED,
   ErrorCode.INVALID_PRODUCER_EPOCH,
@@ -36,6 +37,7 @@ export class Producer {
   mayBeFenced = false
   /** Sends the last batch again. Undefined once the broker may have lost the state that detects the duplicate. */
   retry: (() => Promise<number>) | undefined
+  #lastTimestamp = 0
   #identity = { producerId: -1, producerEpoch: -1 }
   readonly #sequences = new Map<string, number>()
 
@@ -80,8 +82,14 @@ export class Producer {
     this.#sequences.set(key, baseSequence + values.length)
     this.hasTransaction = transactionalId !== undefined
     this.mayBeFenced = false
+    this.#lastTimestamp = timestamp
     this.retry = kind === 'plain' ? undefined : produce
     return offset
+  }
+
+  /** As in Kafka, a start discards a producer's state if its last timestamp is older than `producer.id.expiration.ms`. */
+  noteRestart(): void {
+    if (Date.now() - this.#lastTimestamp > PRODUCER_ID_EXPIRATION_MS) this.retry = undefined
   }
 
   /** Resolves when the markers are written. */

@@ -6,7 +6,9 @@ import { createTemplates } from './templates.js'
 
 const EVENTS = [
   ...STEP_NAMES,
-  ...['broker', 'cluster'].flatMap((kind) => [`${kind} in memory`, `${kind} in a directory`]),
+  'broker in memory',
+  'broker in a directory',
+  'cluster in a directory',
   ...['start', 'reset', 'restore', 'undo'].map((operation) => `interrupted ${operation}`),
   'start with a clone',
   'refused clone',

@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises'
 import { Client } from './client.js'
-import { findDifference, learnOffsets } from './compare.js'
+import { findDifference, hasSamePast, learnOffsets } from './compare.js'
 import type { Model, State, Verdict } from './model.js'
 import type { Producer } from './producer.js'
 
@@ -28,7 +28,8 @@ export class Site {
       const differences = states.map(({ contents }) => findDifference(contents, actual))
       const matches = states.filter((_, index) => differences[index] === undefined)
       if (matches.length > 0) {
-        const { contents } = matches[0]!
+        const { contents } =
+          matches.find((each) => hasSamePast(each.contents, actual)) ?? matches[0]!
         learnOffsets(contents, actual)
         this.model.state = { contents, undo: matches.flatMap(({ undo }) => undo) }
         return

@@ -12,7 +12,7 @@ import {
   undoOf,
   withDamagedClone,
 } from './content-steps.js'
-import { endTransactions, readable } from './contents.js'
+import { endTransactions, imageOf, readable } from './contents.js'
 import type { Generator } from './generator.js'
 import { killDuring, Remains } from './kill.js'
 import { type State, seededOpenTopics, type Verdict } from './model.js'
@@ -172,11 +172,12 @@ export async function killReplacement(world: World, g: Generator): Promise<void>
   await world.close()
   remains.putBack()
 
-  const states = [...replacement.states, ...(isInterrupted ? [model.state] : [])]
+  // A rollback need not keep open transactions.
+  const earlier = [model.state, { ...model.state, contents: imageOf(model.contents) }]
+  const states = [...replacement.states, ...(isInterrupted ? earlier : [])]
   const acceptsClone = ({ contents }: State): boolean =>
     model.verdictOn(world.command.clone, true, contents) === 'accepted'
   await world.start(states.every(acceptsClone) && g.chance(0.5) ? world.command : NO_SEEDS)
-  // A rollback need not keep open transactions.
   for (const id of await site.client.unfinishedTransactions()) await initProducerId(site.client, id)
   await until(async () => (await site.client.unfinishedTransactions()).length === 0, 'the aborts')
   const started = states.map((state) => model.started(world.command, state))

@@ -98,6 +98,7 @@ export class World {
 
   async reconnect(): Promise<void> {
     this.site.client.connect(this.broker.bootstrapServers)
+    for (const producer of this.site.producers.values()) producer.noteRestart()
     if (this.place.brokers > 1) await (this.broker as RunningCluster).waitForInSync()
   }
 
