@@ -55,7 +55,11 @@ export async function writeHistory(options: HistoryOptions): Promise<() => Promi
   for (const producer of producers) await producer.connect()
   const open = new Map<number, Transaction>()
   let [version, id] = [0, 0]
-  const history = await fc.sample(step, { seed, numRuns: steps, unbiased: true })
+  const history = await fc.sample(step, {
+    seed,
+    numRuns: steps,
+    plugins: [fc.unbiased()] as never[],
+  })
   for (const [i, each] of history.entries()) {
     if (i >= (version * steps) / 3) id = await register(++version)
     if (each.action !== 'write') {

@@ -2,7 +2,7 @@
 // settings retain is still there.
 import assert from 'node:assert/strict'
 import { rmSync } from 'node:fs'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t, { type Test } from 'tap'
 import { ControlClient } from '../../../src/tools/cli/context/control-client.js'
 import { freePort } from '../../support/ports.js'
@@ -358,9 +358,9 @@ t.test('the settings of a start without the project file retain its records', as
 
 t.test('generated histories lose no record without a confirmation', async (t) => {
   const options = { numRuns: Number(PROJECT_HISTORIES), seed: Number(PROJECT_HISTORIES_SEED) }
-  const histories = fc.sample(fc.array(steps, { minLength: 4, maxLength: 6 }), {
+  const histories = await fc.sample(fc.array(steps, { minLength: 4, maxLength: 6 }), {
     ...options,
-    unbiased: true,
+    plugins: [fc.unbiased()] as never[],
   })
   let protectedCount = 0
   for (const [index, history] of histories.entries()) {

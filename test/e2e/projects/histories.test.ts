@@ -1,5 +1,5 @@
 // Generates histories of two repositories and a worktree, and checks the promises of `samsa up` after each step.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t, { type Test } from 'tap'
 import { freePort } from '../../support/ports.js'
 import { BRANCHES, type Branch, EDITS, type Edit } from './checkout.js'
@@ -140,7 +140,10 @@ for (const [name, history] of Object.entries(EXAMPLES)) {
 
 t.test('generated histories keep the promises', async (t) => {
   const options = { numRuns: Number(PROJECT_HISTORIES), seed: Number(PROJECT_HISTORIES_SEED) }
-  const histories = fc.sample(fc.tuple(fc.boolean(), steps), { ...options, unbiased: true })
+  const histories = await fc.sample(fc.tuple(fc.boolean(), steps), {
+    ...options,
+    plugins: [fc.unbiased()] as never[],
+  })
   // Each step starts processes, so shrinking would exceed the test's timeout.
   for (const [index, [sharesPort, history]] of histories.entries()) {
     await t.test(`history ${index} of seed ${options.seed}`, (t) =>

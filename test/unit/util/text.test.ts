@@ -40,7 +40,7 @@ t.test('invalid text is refused, except in a settings file', async (t) => {
 
 t.test('only the marks that start a line are removed, wherever the chunks end', async (t) => {
   const line = fc.string({ unit: fc.constantFrom('a', 'é', '\u{1f600}', '\ufeff'), maxLength: 4 })
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.array(line.map((text) => `a${text}`)),
     fc.constantFrom('\n', '\r\n', '\r'),
     fc.constantFrom(...ENCODINGS),

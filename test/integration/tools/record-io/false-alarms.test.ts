@@ -97,7 +97,7 @@ t.test('an encoding error has the line and the advice', async (t) => {
 })
 
 t.test('the line of an encoding error does not depend on the chunks', async () => {
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.array(fc.constantFrom('a', 'é€', '\u{1f600}', '\ufffd')),
     fc.constantFrom('\n', '\r\n', '\r'),
     fc.constantFrom('\xf6', '\x80', '\xe9', '\xef\xbf'),

@@ -44,7 +44,7 @@ async function countPasses(
 }
 
 t.test('every pass has the same records, and a complete one is the last to read', async (t) => {
-  const property = fc.asyncProperty(fc.array(fc.array(rows), { minLength: 1 }), async (chunks) => {
+  const property = fc.property(fc.array(fc.array(rows), { minLength: 1 }), async (chunks) => {
     assert.equal(await countPasses(chunks), 2)
     await countPasses(chunks, 200)
   })

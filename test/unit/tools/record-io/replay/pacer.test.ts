@@ -29,17 +29,12 @@ async function pace(rate: number, count: number, { lateMs, writeMs }: Conditions
 
 t.test('each record leaves when it is due, although timers are late', async (t) => {
   const rates = fc.constantFrom(0.1, 0.7, 3, 150, 1234.5, 20_000)
-  const property = fc.asyncProperty(
-    rates,
-    fc.nat(15),
-    fc.nat(10),
-    async (rate, lateMs, writeMs) => {
-      const count = Math.ceil(Math.max(20, 2 * rate))
-      const { times, delayMs } = await pace(rate, count, { lateMs, writeMs: () => writeMs })
-      const errors = times.map((timeMs, index) => timeMs - (1000 * index) / rate)
-      return delayMs === 0 && errors.every((ms) => ms >= 0 && ms <= 6 + lateMs + 2 * writeMs)
-    },
-  )
+  const property = fc.property(rates, fc.nat(15), fc.nat(10), async (rate, lateMs, writeMs) => {
+    const count = Math.ceil(Math.max(20, 2 * rate))
+    const { times, delayMs } = await pace(rate, count, { lateMs, writeMs: () => writeMs })
+    const errors = times.map((timeMs, index) => timeMs - (1000 * index) / rate)
+    return delayMs === 0 && errors.every((ms) => ms >= 0 && ms <= 6 + lateMs + 2 * writeMs)
+  })
   await t.resolves(fc.assert(property, { seed: 1, numRuns: 30 }))
 })
 

@@ -20,7 +20,7 @@ async function merged(rows: readonly SourceRecord[], memoryBytes: number): Promi
 
 t.test('each record is the oldest among the next ones of all partitions', async (t) => {
   const inputs = fc.array(fc.tuple(fc.nat(3), fc.nat(50)), { maxLength: 120, size: 'max' })
-  const property = fc.asyncProperty(inputs, fc.constantFrom(0, 50_000), async (pairs, bytes) => {
+  const property = fc.property(inputs, fc.constantFrom(0, 50_000), async (pairs, bytes) => {
     const remaining = pairs.map(([partition, timestamp], id) => rowOf(partition, timestamp, id))
     for (const { at, record } of await merged([...remaining], bytes)) {
       const heads = [0, 1, 2, 3].map((n) => remaining.find((each) => each.record.partition === n))
