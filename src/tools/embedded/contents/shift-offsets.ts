@@ -29,11 +29,7 @@ export async function shiftToLogEnds(
       const { logEndOffset } = running.partition(name, partition).log
       const by = logEndOffset - (await firstOffsetOf(original))
       shifts.set(partitionName({ topic: name, partition }), by)
-      const shifted = shiftPartition(original, by)
-      partitions.push({
-        ...shifted,
-        logStartOffset: Math.max(shifted.logStartOffset, logEndOffset),
-      })
+      partitions.push(shiftPartition(original, by))
     }
     topics.push({ name, partitionCount, configs: new Map(), partitions })
   }

@@ -239,6 +239,8 @@ t.test('only free space limits an undo', async (t) => {
 t.test('a restore stops if the undo cannot be written, unless the disk is full', async (t) => {
   const broker = await start(t, { directory: temporaryDirectory(t) })
   const empty = await broker.snapshot()
+  await broker.createTopic('older')
+  await broker.reset()
   await broker.topic('own').produce('mine')
   let code = 'EIO'
   diskOf(broker).add((operation, path) => {
@@ -248,8 +250,10 @@ t.test('a restore stops if the undo cannot be written, unless the disk is full',
   await t.rejects(broker.restore(empty), /EIO. The data is unchanged/)
   t.strictSame(await valuesOf(broker, 'own'), ['mine'])
   code = 'ENOSPC'
+  await t.rejects(broker.undoReset(), /too little space/)
   await broker.restore(empty)
   t.strictSame(broker.topics(), [])
+  await t.rejects(broker.undoReset(), /Nothing to undo/)
 })
 
 t.test('a damaged undo file changes nothing', async (t) => {

@@ -203,3 +203,14 @@ t.test('a snapshot has a transaction whose commit has just been acknowledged', a
   await cluster.restore(await cluster.snapshot())
   t.strictSame(await valuesOf(cluster, 'a'), ['paid', 'paid', 'paid'])
 })
+
+t.test("a reset that keeps the topics moves a share group's start with the records", async (t) => {
+  const broker = await start(t, {
+    seed: {
+      topics: { jobs: { records: [{ value: 'done' }, { value: 'open' }] } },
+      shareGroups: { workers: { offsets: { jobs: 1 } } },
+    },
+  })
+  await broker.reset({ keepTopics: true })
+  assertMatch(t, await broker.shareGroup('workers').offsets(), [{ offset: 3, lag: 1 }])
+})
