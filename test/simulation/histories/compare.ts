@@ -1,4 +1,4 @@
-import { type Commit, type Contents, type Entry, hasHadRecords, readable } from './contents.js'
+import { type Commit, type Contents, type Entry, readable } from './contents.js'
 
 export interface ReadRecord {
   readonly value: string
@@ -89,12 +89,13 @@ function offsetOf({ topic, partition, offset, anchor }: Commit, actual: Observat
   return Math.max(0, records.find(({ value }) => value === anchor)!.offset + offset!)
 }
 
-/** Distinguishes contents with the same readable records: a topic may have had others, such as aborted ones. */
+/** Distinguishes contents with the same readable records: a partition may have had others, such as aborted ones. */
 export const hasSamePast = ({ topics }: Contents, actual: Observation): boolean =>
-  [...actual.topics].every(
-    ([name, partitions]) =>
-      hasHadRecords(topics.get(name)) === partitions.some(({ highWatermark }) => highWatermark > 0),
-  )
+  [...topics].every(([name, { partitions, wasTrimmed }]) => {
+    const isUsed = actual.topics.get(name)!.map(({ highWatermark }) => highWatermark > 0)
+    if (wasTrimmed) return isUsed.includes(true)
+    return partitions.every((entries, index) => entries.length > 0 === isUsed[index])
+  })
 
 /** Copies the offsets that the model does not predict from a matching observation. From then on, they must not change. */
 export function learnOffsets(contents: Contents, actual: Observation): void {
