@@ -67,6 +67,10 @@ export const samsaConfigs = {
       "Heartbeat interval of a consumer, share or streams group after a member joins. It then grows to the group's configured interval. -1 always uses the configured interval.",
     validator: atLeast(-1),
   }),
+  'samsa.producer.id.random.enable': bool(false, 'LOW', {
+    description:
+      'Whether the producer ids of a new cluster start at a random number. Enabled at a fixed port, except with a properties file and in the image.',
+  }),
   'samsa.topic.rules': string(null, 'LOW', {
     description:
       'Path of a file with rules for new topics and topic configs, or confluent-cloud. The controller enforces them.',

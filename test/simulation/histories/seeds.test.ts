@@ -14,6 +14,9 @@ const EVENTS = [
   'refused clone',
 ]
 
+/** Clone replicas, offsets in a removed load, its transaction, and the start offsets of followers. */
+const FORMER_FAILURES = [32, 69, 159, 266]
+
 const { source, ranges } = selectSeeds({
   name: 'histories',
   fixed: [[1, ciOrSoak(25, 1000)]],
@@ -26,7 +29,8 @@ const templates = await createTemplates(t)
 
 t.test(`no acknowledged record is lost, seeds ${from} to ${to}`, async (t) => {
   const seen = new Set<string>()
-  for (let seed = from; seed <= to; seed++) {
+  const range = Array.from({ length: to - from + 1 }, (_, index) => from + index)
+  for (const seed of new Set([...range, ...(source === 'fixed' ? FORMER_FAILURES : [])])) {
     try {
       for (const event of await runHistory(seed, templates, omitted)) seen.add(event)
       t.pass(`seed ${seed}`)

@@ -12,7 +12,7 @@ const OWN_NAMES: readonly RegExp[] = [
   NODE_DIRECTORY,
   /-\d+\.[^.]+-(delete|future|stray)$/,
   /^(meta\.properties|bootstrap\.checkpoint|[a-z-]+-offset-checkpoint)$/,
-  /^samsa-(seeded-subjects|loading|undo(\.next|\.pending)?)$/,
+  /^samsa-(seeded-subjects|loading|reset|undo(\.next|\.pending)?)$/,
   /^(ca\.pem|ca-key\.pem|truststore\.p12|(join|passwords)\.properties)(\.old-\d+)?$/,
   /^(client(-.+)?\.(properties|pem)|kcat(-.+)?\.conf)(\.old-\d+)?$/,
   /^\.|\.(tmp|deleted)$|^lost\+found$/,

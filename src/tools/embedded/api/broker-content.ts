@@ -10,7 +10,6 @@ import { SCHEMAS_TOPIC } from '../../schema-registry/model.js'
 import type { SchemaRegistry } from '../../schema-registry/registry.js'
 import {
   type Baseline,
-  fingerprintOf,
   imageOfSeeds,
   MAX_BASELINE_BYTES,
   namesOf,
@@ -19,6 +18,11 @@ import {
   tooLarge,
 } from '../contents/baseline.js'
 import { capture, recordBytes, resourceConfigs } from '../contents/capture.js'
+import {
+  fingerprintOf,
+  readResetFingerprint,
+  writeResetFingerprint,
+} from '../contents/fingerprint.js'
 import { type InstallMode, install } from '../contents/install.js'
 import type { CloneTarget } from '../contents/load-clone.js'
 import {
@@ -29,7 +33,12 @@ import {
   unchangedError,
 } from '../contents/replace.js'
 import { FileUndo, MemoryUndo, type UndoStore } from '../contents/undo.js'
-import { hasAllBrokers, loadWhole, removeUnfinishedLoad } from '../contents/unfinished-load.js'
+import {
+  appendWhole,
+  hasAllBrokers,
+  loadWhole,
+  removeUnfinishedLoad,
+} from '../contents/unfinished-load.js'
 import type { RequestGate } from '../faults/request-gate.js'
 import type { StrictProfile } from '../faults/strict/strict-profile.js'
 import { EMPTY_IMAGE, groupIdsOf, type Image, RestoreError } from '../image/image.js'
@@ -108,6 +117,9 @@ export class BrokerContent {
   #baseline: Baseline
   /** The result of {@link fingerprintOf} when the contents last were exactly those of the baseline. */
   #fingerprint: string | undefined
+  /** The same after the last reset of any kind. Another reset then removes nothing, and keeps the undo. */
+  #afterReset: string | undefined
+  #startupSeeds: readonly LoadedSeed[] = []
   #hasBegun = false
   #isSeeded = false
   /** Topics that were created by the seeds of a finished test, and that the next test must not see. */
@@ -143,7 +155,10 @@ export class BrokerContent {
   revertTo(baseline: Baseline, reset: ResetOptions | undefined): void {
     const added = [...this.#baseline.createdTopics].filter((n) => !baseline.createdTopics.has(n))
     this.#discardedTopics = [...this.#discardedTopics, ...added]
-    if (baseline.contents !== this.#baseline.contents) this.#fingerprint = undefined
+    if (baseline.contents !== this.#baseline.contents) {
+      this.#fingerprint = undefined
+      this.#afterReset = undefined
+    }
     this.#baseline = baseline
     this.#dueReset ??= reset
   }
@@ -175,6 +190,8 @@ export class BrokerContent {
         : imageOfSeeds(running, seeds, this.#loadInScratch)
       this.#baseline = { ...this.#baseline, contents, seeds }
     }
+    this.#startupSeeds = seeds
+    this.#afterReset = readResetFingerprint(running())
     this.#hasBegun = true
   }
 
@@ -182,7 +199,7 @@ export class BrokerContent {
     const target = this.#target()
     if (hasAllBrokers(target.running)) {
       await rollBackInterrupted(target, this.#undo)
-      await removeUnfinishedLoad(target)
+      await removeUnfinishedLoad(target, this.#undo)
       return
     }
     for (const { disk, path } of contentDirectories(target.running))
@@ -268,7 +285,7 @@ export class BrokerContent {
       (read) =>
         this.#add(seed, async (loader) => [
           ...warnings,
-          ...(await loader.apply(seed, new Set(), read)),
+          ...(await appendWhole(this.#target(), seed, () => loader.apply(seed, new Set(), read))),
         ]),
     )
   }
@@ -305,11 +322,8 @@ export class BrokerContent {
   async #onlySeeds(): Promise<readonly LoadedSeed[] | undefined> {
     const { seeds } = this.#baseline
     if (seeds === undefined || this.#fingerprint === undefined) return undefined
-    return this.#isBaseline(await this.#capture()) ? seeds : undefined
-  }
-
-  #isBaseline(current: Image): boolean {
-    return fingerprintOf(this.options.running(), current) === this.#fingerprint
+    const current = fingerprintOf(this.options.running(), await this.#capture())
+    return current === this.#fingerprint ? seeds : undefined
   }
 
   /**
@@ -348,7 +362,16 @@ export class BrokerContent {
     this.#baseline = { ...this.#baseline, open }
     for (const run of open) await this.#transactions().write(run)
     if (open.length > 0) this.records.restored(groupIdsOf(image))
+    if (this.isUndoEnabled) await this.#noteReset()
     return replaced
+  }
+
+  async #noteReset(): Promise<void> {
+    const running = this.options.running()
+    this.#afterReset = this.#fingerprint ?? fingerprintOf(running, await this.#capture())
+    // Later seeds, and the records that they have taken over, are no part of the next run's baseline.
+    if (this.#baseline.seeds === this.#startupSeeds)
+      writeResetFingerprint(running, this.#afterReset)
   }
 
   /**
@@ -389,7 +412,8 @@ export class BrokerContent {
       image,
       mode,
       undo: this.isUndoEnabled ? this.#undo : undefined,
-      isBaseline: (current) => this.#isBaseline(current),
+      isBaseline: (current) =>
+        [this.#fingerprint, this.#afterReset].includes(fingerprintOf(running(), current)),
       // A waiting fetch receives the restored records immediately.
       beforeChange: () => deliveryWatch.evidence.clear(mode === 'replace' ? topics() : []),
     })

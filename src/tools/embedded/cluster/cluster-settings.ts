@@ -2,6 +2,7 @@ import type { Logger } from '../../../env/logger.js'
 import { configTexts } from '../../admin/config-texts.js'
 import type { BrokerSecurity } from '../nodes/security/broker-security.js'
 import { NO_EXPIRATION } from '../options/expiration.js'
+import { producerIdDefaults } from '../options/producer-ids.js'
 import { type ProfileName, profileProperties } from '../options/profiles.js'
 
 /** Node id of the first controller. Broker ids start at 0. */
@@ -104,6 +105,7 @@ export class ClusterSettings {
       ['share.coordinator.state.topic.min.isr', minIsr],
       ...(profile === 'kafka' ? [] : Object.entries(TEST_PROFILE)),
       ...NO_EXPIRATION,
+      ...producerIdDefaults(options.ports?.[0] ?? options.port),
       ...profileProperties(profile),
       ...security.settings,
       ...configTexts(config),

@@ -87,24 +87,6 @@ function withoutClonedRecords(seed: LoadedSeed): LoadedSeed {
   return { ...seed, clone: { image: { ...image, topics }, subjects } }
 }
 
-/** Returns a text that changes with the contents of a broker that has this image. */
-export function fingerprintOf({ services }: LocalBrokers, image: Image): string {
-  const { metadata } = services
-  const topics = image.topics.map(({ name, partitionCount, partitions }) => [
-    // A topic with the same id and the same offsets has the same records.
-    metadata.topicsByName.get(name)?.id,
-    partitionCount,
-    [...metadata.configs(ConfigResourceType.TOPIC, name)],
-    partitions.map(({ partition, logStartOffset, endOffset }) => [
-      partition,
-      logStartOffset,
-      endOffset,
-    ]),
-  ])
-  const configs = resourceConfigs(metadata).map((each) => ({ ...each, configs: [...each.configs] }))
-  return JSON.stringify([topics, image.groups, image.shareGroups, configs])
-}
-
 export function namesOf(image: Image): Pick<Baseline, 'topics' | 'groups'> {
   const topics = new Set(image.topics.map(({ name }) => name))
   return { topics, groups: new Set(groupIdsOf(image)) }

@@ -130,8 +130,13 @@ export async function captureTopic(
 }
 
 /** Omits the records of open transactions, which could never complete in a copy. */
-async function capturePartition(log: Log): Promise<ImagePartition> {
-  const { partition, logStartOffset, lastStableOffset, logEndOffset } = log
+export async function capturePartition(
+  log: Log,
+  logEndOffset = log.logEndOffset,
+): Promise<ImagePartition> {
+  const { partition } = log
+  const logStartOffset = Math.min(log.logStartOffset, logEndOffset)
+  const lastStableOffset = Math.min(log.lastStableOffset, logEndOffset)
   const lastMarkers = new Map<number, number>()
   for await (const batch of readBatches(log, lastStableOffset, logEndOffset)) {
     if (isControl(batch, 0)) lastMarkers.set(producerId(batch, 0), lastOffset(batch, 0))

@@ -35,7 +35,6 @@ export async function writeRecords(running: LocalBrokers, { topics }: Image): Pr
   )
   for (const copy of copies) await append(running, copy)
   await Promise.all(copies.map((copy) => commit(running, copy)))
-  if (running.services.disk.isMemoryStore) return
   const trimmed = copies.filter(({ logStartOffset }) => logStartOffset > 0)
   if (trimmed.length === 0) return
   await Promise.all(trimmed.map((copy) => waitForFollowersToTrim(running, copy)))

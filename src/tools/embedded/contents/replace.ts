@@ -77,7 +77,7 @@ async function rollBack(target: InstallTarget, undo: UndoStore | undefined): Pro
   }
 }
 
-async function restorePending(target: InstallTarget, undo: UndoStore): Promise<boolean> {
+export async function restorePending(target: InstallTarget, undo: UndoStore): Promise<boolean> {
   const pending = await undo.pending()
   if (pending === undefined) return false
   await install(target, pending, 'replace')

@@ -1,21 +1,27 @@
-// A load records which topics and groups it fills. No client can write meanwhile, so an unfinished load can be removed.
+// A load records where its topics end. No client can write meanwhile, so an unfinished load can be removed.
 
 import { listed } from '../../../util/format.js'
 import { groupIds } from '../../admin/inspect/groups.js'
+import { OPEN_STATES, transactionListing } from '../../admin/inspect/transactions.js'
 import type { LocalBrokers } from '../../diagnostics/local-broker.js'
-import { EMPTY_IMAGE, type ImageTopic } from '../image/image.js'
+import type { Image, ImagePartition, ImageTopic } from '../image/image.js'
 import { contentDirectories, LOADING_FILE } from '../nodes/content-files.js'
 import type { LoadedSeed } from '../seed/loaded-seed.js'
 import { hasHadRecords } from '../seed/seed-tracker.js'
-import { captureTopic } from './capture.js'
+import { SEED_TRANSACTIONAL_ID } from '../seed/seed-transactions.js'
+import { capture, capturePartition } from './capture.js'
 import { deleteGroups } from './group-state.js'
 import { type InstallTarget, install } from './install.js'
+import { restorePending } from './replace.js'
+import type { UndoStore } from './undo.js'
 
 const MAX_NAMED_TOPICS = 20
 
 interface Load {
   /** They have had no records before. */
   readonly topics: readonly string[]
+  /** The other topics, with the earlier end offset of each partition. */
+  readonly ends: readonly (readonly [topic: string, offsets: readonly number[]])[]
   /** They did not exist before. */
   readonly groups: readonly string[]
 }
@@ -24,35 +30,40 @@ interface Load {
 export const hasAllBrokers = ({ each, services }: LocalBrokers): boolean =>
   each.length === services.metadata.brokers.size
 
-/** Runs a task that loads seeds. If it fails or the process ends, its records and groups are removed. */
+/** Runs a task that fills empty topics. If it fails or the process ends, its records and groups are removed. */
 export async function loadWhole<T>(
   target: InstallTarget,
   seeds: readonly LoadedSeed[],
   task: () => Promise<T>,
 ): Promise<T> {
   const { running } = target
-  const topics = seeds.flatMap(topicsWithRecords).filter((name) => !hasHadRecords(running, name))
-  if (topics.length === 0 || !hasAllBrokers(running)) return task()
+  const load = { ...(await describeLoad(running, seeds)), ends: [] }
+  return whileRecorded(target, load, task, () => emptyTopics(target, load))
+}
+
+/** Runs a task that appends to any topic. If the process ends, the next start removes its records and groups. */
+export async function appendWhole<T>(
+  target: InstallTarget,
+  seed: LoadedSeed,
+  task: () => Promise<T>,
+): Promise<T> {
+  if (target.running.services.disk.isMemoryStore) return task()
+  // The error of a failed task says what it has written.
+  return whileRecorded(target, await describeLoad(target.running, [seed]), task, undefined)
+}
+
+async function describeLoad(running: LocalBrokers, seeds: readonly LoadedSeed[]): Promise<Load> {
+  const names = [...new Set(seeds.flatMap(topicsWithRecords))]
+  if (names.length === 0 || !hasAllBrokers(running)) return { topics: [], ends: [], groups: [] }
   await running.waitForGroupsLoaded()
   const existing = new Set(await groupIds(running))
-  const groups = seeds.flatMap(({ groups, shareGroups }) =>
-    Object.keys({ ...groups, ...shareGroups }),
-  )
-  const load = { topics: [...new Set(topics)], groups: groups.filter((id) => !existing.has(id)) }
-  const { disk, path } = contentDirectories(running)[0]!
-  disk.replaceFileSync(`${path}/${LOADING_FILE}`, Buffer.from(JSON.stringify(load)))
-  let result: T
-  try {
-    result = await task()
-  } catch (error) {
-    await remove(target, load).then(
-      () => deleteRecord(running),
-      () => target.isServing() && deleteRecord(running),
-    )
-    throw error
+  const groups = seeds.flatMap((seed) => Object.keys({ ...seed.groups, ...seed.shareGroups }))
+  const filled = new Set(names.filter((name) => hasHadRecords(running, name)))
+  return {
+    topics: names.filter((name) => !filled.has(name)),
+    ends: [...filled].map((name) => [name, endOffsets(running, name)]),
+    groups: groups.filter((groupId) => !existing.has(groupId)),
   }
-  deleteRecord(running)
-  return result
 }
 
 function topicsWithRecords({ topics = {}, fileDigests, clone }: LoadedSeed): string[] {
@@ -61,33 +72,110 @@ function topicsWithRecords({ topics = {}, fileDigests, clone }: LoadedSeed): str
   )
 }
 
-/** Removes what a load of an earlier run has left. @throws KafkaError or DiskError */
-export async function removeUnfinishedLoad(target: InstallTarget): Promise<void> {
-  const { running } = target
-  for (const { disk, path } of contentDirectories(running)) {
-    const content = disk.readFile(`${path}/${LOADING_FILE}`)
-    if (content === undefined) continue
-    const load = JSON.parse(content.toString()) as Load
-    await remove(target, load)
-    deleteRecord(running)
-    running.services.logger.warn(
-      { seed: true },
-      `The last start did not finish loading ${listed(load.topics, MAX_NAMED_TOPICS)}. The loaded part was removed, and a start with the same seed loads it again`,
+function endOffsets(running: LocalBrokers, topic: string): number[] {
+  const { size: length } = running.services.metadata.topicsByName.get(topic)!.partitions
+  // Nothing may be removed from a partition that is offline now.
+  const unknown = Number.MAX_SAFE_INTEGER
+  return Array.from({ length }, (_, index) => running.log(topic, index)?.logEndOffset ?? unknown)
+}
+
+async function whileRecorded<T>(
+  { running, isServing }: InstallTarget,
+  load: Load,
+  task: () => Promise<T>,
+  remove: (() => Promise<void>) | undefined,
+): Promise<T> {
+  if (load.topics.length + load.ends.length === 0) return task()
+  const { disk, path } = contentDirectories(running)[0]!
+  disk.replaceFileSync(`${path}/${LOADING_FILE}`, Buffer.from(JSON.stringify(load)))
+  let result: T
+  try {
+    result = await task()
+  } catch (error) {
+    const isRemoved = await remove?.().then(
+      () => true,
+      () => false,
     )
+    if (isRemoved || isServing()) deleteRecord(running)
+    throw error
+  }
+  deleteRecord(running)
+  return result
+}
+
+/** Removes what a load of an earlier run has left. @throws KafkaError or DiskError */
+export async function removeUnfinishedLoad(target: InstallTarget, undo: UndoStore): Promise<void> {
+  const { running } = target
+  const [content] = contentDirectories(running).flatMap(
+    ({ disk, path }) => disk.readFile(`${path}/${LOADING_FILE}`) ?? [],
+  )
+  if (content === undefined) return
+  const load = JSON.parse(content.toString()) as Load
+  await emptyTopics(target, load)
+  const result = (await truncateTopics(target, load, undo))
+    ? 'The loaded part was removed, so the same seed can be loaded again'
+    : 'A part of its records remains, because the disk has too little space to remove them'
+  deleteRecord(running)
+  const names = listed([...load.topics, ...load.ends.map(([name]) => name)], MAX_NAMED_TOPICS)
+  const message = `The last run did not finish loading ${names}. ${result}`
+  running.services.logger.warn({ seed: true }, message)
+}
+
+async function emptyTopics(target: InstallTarget, load: Load): Promise<void> {
+  const { running } = target
+  await running.waitForGroupsLoaded()
+  await abortSeededTransactions(target, load)
+  const created = (await groupIds(running)).filter((id) => load.groups.includes(id))
+  await deleteGroups(running, created, target.onRemoved)
+  const names = load.topics.filter((name) => hasHadRecords(running, name))
+  const current = await capture(running, names, target.hold)
+  const isEmptied = ({ topic }: { readonly topic: string }): boolean => names.includes(topic)
+  const image: Image = {
+    topics: current.topics.map((topic) => ({ ...topic, partitions: [] })),
+    // The deletion of a topic also deletes the offsets of the other groups in it.
+    groups: current.groups.map((each) => ({ ...each, offsets: each.offsets.filter(isEmptied) })),
+    shareGroups: current.shareGroups.map((each) => {
+      return { ...each, partitions: each.partitions.filter(isEmptied) }
+    }),
+    configs: [],
+  }
+  await install(target, image, 'add')
+}
+
+/** Their markers would otherwise arrive later, and take the offsets of the next load. */
+async function abortSeededTransactions(target: InstallTarget, load: Load): Promise<void> {
+  const names = new Set([...load.topics, ...load.ends.map(([name]) => name)])
+  const { items } = await transactionListing(target.running)
+  for (const { transactionalId, state, partitions } of items) {
+    const isSeeded = transactionalId.startsWith(SEED_TRANSACTIONAL_ID)
+    if (isSeeded && OPEN_STATES.has(state) && partitions.some(({ topic }) => names.has(topic)))
+      await target.fenceProducer(transactionalId)
   }
 }
 
-async function remove(target: InstallTarget, load: Load): Promise<void> {
+/** Installs a copy of all contents without the appended records. @returns false if the disk has no space for it */
+async function truncateTopics(
+  target: InstallTarget,
+  load: Load,
+  undo: UndoStore,
+): Promise<boolean> {
   const { running } = target
-  await running.waitForGroupsLoaded()
-  const groups = (await groupIds(running)).filter((id) => load.groups.includes(id))
-  await deleteGroups(running, groups, target.onRemoved)
+  const hasGrown = ([name, offsets]: Load['ends'][number]): boolean =>
+    offsets.some((offset, index) => (running.log(name, index)?.logEndOffset ?? 0) > offset)
+  const ends = new Map(load.ends.filter(hasGrown))
+  if (ends.size === 0) return true
+  const current = await capture(running, target.topics(), target.hold)
   const topics: ImageTopic[] = []
-  for (const name of load.topics) {
-    if (!hasHadRecords(running, name)) continue
-    topics.push({ ...(await captureTopic(running, name)), partitions: [] })
+  for (const topic of current.topics) {
+    const partitions: ImagePartition[] = []
+    for (const whole of topic.partitions) {
+      const end = ends.get(topic.name)?.[whole.partition] ?? whole.endOffset
+      const log = running.log(topic.name, whole.partition)!
+      partitions.push(end < whole.endOffset ? await capturePartition(log, end) : whole)
+    }
+    topics.push({ ...topic, partitions })
   }
-  await install(target, { ...EMPTY_IMAGE, topics }, 'add')
+  return (await undo.stage({ ...current, topics }, 0)) && restorePending(target, undo)
 }
 
 function deleteRecord(running: LocalBrokers): void {

@@ -21,6 +21,7 @@ import type { FaultSpec } from '../faults/fault-spec.js'
 import { FaultyDisk } from '../faults/faulty-disk.js'
 import { releaseSettings } from '../faults/release-versions.js'
 import { NO_EXPIRATION } from '../options/expiration.js'
+import { producerIdDefaults } from '../options/producer-ids.js'
 import { profileProperties } from '../options/profiles.js'
 import type { BrokerOptions } from '../options/start-options.js'
 import { loggerOf } from '../options/user-logger.js'
@@ -154,7 +155,13 @@ function configurationOf(
 ): NodeConfiguration {
   const { config = {}, port = 0, profile = 'test', directory } = options
   const given = resolveConfigVariables(
-    new Map([...NO_EXPIRATION, ...profileProperties(profile), ...settings, ...configTexts(config)]),
+    new Map([
+      ...NO_EXPIRATION,
+      ...producerIdDefaults(port),
+      ...profileProperties(profile),
+      ...settings,
+      ...configTexts(config),
+    ]),
   )
   const own = directory === undefined ? MEMORY_DIRECTORY : absolutePath(directory)
   const directories = directoriesIn(given) ?? [own]

@@ -9,7 +9,9 @@ export const UNDO_FILE = 'samsa-undo'
 /** The contents before a reset that is in progress. The next start restores them. */
 export const PENDING_UNDO_FILE = `${UNDO_FILE}.pending`
 export const TEMPORARY_UNDO_FILE = `${UNDO_FILE}.next.tmp`
-/** The topics and groups of a load that is in progress. The next start empties them. */
+/** The fingerprint of the contents after the last reset. */
+export const RESET_FILE = 'samsa-reset'
+/** The topics and groups of a load that is in progress. The next start removes what it has written. */
 export const LOADING_FILE = 'samsa-loading'
 
 /** Restricts undo files to their owner: earlier releases left them readable by all users. */

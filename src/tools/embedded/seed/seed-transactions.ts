@@ -18,6 +18,9 @@ const END_TXN_VERSION = 3
 const RETRY_TIMEOUT_MS = 10_000
 const RETRY_BACKOFF_MS = 5
 
+/** The id of the seeded transactions that end. The open ones have it as a prefix. */
+export const SEED_TRANSACTIONAL_ID = 'samsa-seed'
+
 /** Consecutive records of a topic that have the same `transaction`. */
 export interface RecordRun {
   readonly topic: TargetTopic
@@ -63,7 +66,7 @@ export class TransactionWriter {
       await new TopicWriter(running, topic, nowMs).writeAll(PackedRecords.of(records))
       return
     }
-    const transactionalId = transaction === 'open' ? openIdOf(topic.name) : 'samsa-seed'
+    const transactionalId = transaction === 'open' ? openIdOf(topic.name) : SEED_TRANSACTIONAL_ID
     const { producerId, producerEpoch } = await this.#init(transactionalId)
     const coordinator = () => running.coordinator('transaction', transactionalId)
     const partitions = [...new Set(records.map(({ partition }) => partition!))]
@@ -115,7 +118,7 @@ export class TransactionWriter {
   }
 }
 
-const openIdOf = (topic: string): string => `samsa-seed-${topic}`
+const openIdOf = (topic: string): string => `${SEED_TRANSACTIONAL_ID}-${topic}`
 
 function requireNone(errorCode: number, topic: string): void {
   if (errorCode === ErrorCode.NONE) return

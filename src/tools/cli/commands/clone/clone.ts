@@ -100,6 +100,7 @@ async function cloneFrom(
       createdAt: new Date(call.clock.now()).toISOString(),
       topics: [...groupBy(copied, ({ range }) => range.topic)].map(([name, own]) => ({
         name,
+        replicationFactor: selected.replicationFactors.get(name)!,
         configs: selected.topics.get(name)!.configs ?? {},
         partitions: own.map(({ stored }) => stored),
       })),

@@ -29,6 +29,7 @@ interface CopyOptions {
 
 export interface CopiedTopics {
   readonly topics: ReadonlyMap<string, CopiedTopic>
+  readonly replicationFactors: ReadonlyMap<string, number>
   /** The broker settings that the topics inherit, where the source does not use the default. */
   readonly config: Readonly<Record<string, string>>
   /** Sentences about the omitted topics and configs. */
@@ -47,11 +48,15 @@ export async function copyTopics(
     omissions.set(description, [...(omissions.get(description) ?? []), topic])
   }
   const selected: { name: string; partitions: number }[] = []
+  const replicationFactors = new Map<string, number>()
   for (const { name, isInternal, partitions } of await cluster.topics()) {
     if (name === null || !isSelected(name)) continue
     if (isInternal || hasInternalName(name)) omit('internal topics', name)
     else if (partitions.length === 0) omit('topics without partitions', name)
-    else selected.push({ name, partitions: partitions.length })
+    else {
+      selected.push({ name, partitions: partitions.length })
+      replicationFactors.set(name, partitions[0]!.replicaNodes.length)
+    }
   }
   const config: Record<string, string> = {}
   const topics = await mapInBatches(selected.sort(byName), async ({ name, partitions }) => {
@@ -73,7 +78,7 @@ export async function copyTopics(
     return [name, { partitions, ...(Object.keys(configs).length > 0 && { configs }) }] as const
   })
   const notes = [...omissions].map(([what, names]) => `omitted ${what}: ${listed(names.sort())}`)
-  return { topics: new Map(topics), config, notes }
+  return { topics: new Map(topics), replicationFactors, config, notes }
 }
 
 /** @returns undefined if the user may not read them */

@@ -21,6 +21,7 @@ import { parseScramArgument } from '../../../../security/sasl/scram/scram-argume
 import { textOrLatin1 } from '../../../../util/text.js'
 import { authorizerSettings, protocolOf } from '../../../embedded/nodes/security/client-access.js'
 import { NO_EXPIRATION } from '../../../embedded/options/expiration.js'
+import { producerIdDefaults } from '../../../embedded/options/producer-ids.js'
 import { profileProperties } from '../../../embedded/options/profiles.js'
 import { DEFAULT_DATA_DIR } from '../../discovery/data-directory.js'
 import { DEFAULT_HOST, DEFAULT_PORT } from '../../discovery/default-address.js'
@@ -82,7 +83,7 @@ export function buildConfiguration(
     : {}
   const unresolved = new Map([
     ...(container ? CONTAINER_DEFAULTS : []),
-    ...(replacesKafka(args) ? [] : NO_EXPIRATION),
+    ...(replacesKafka(args) ? [] : [...NO_EXPIRATION, ...producerIdDefaults(port)]),
     ...profileProperties(args.profile),
     ...authorizerSettings(args.acls !== undefined),
     ...Object.entries(args.config ?? {}),

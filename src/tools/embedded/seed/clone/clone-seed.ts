@@ -54,6 +54,7 @@ function imageTopic(topic: ClonedTopic, path: string, storage: SeedStorage): Ima
   return {
     name: topic.name,
     partitionCount: topic.partitions.length,
+    replicationFactor: topic.replicationFactor,
     configs: new Map(Object.entries({ ...topic.configs, ...NO_CLEANUP })),
     partitions,
   }

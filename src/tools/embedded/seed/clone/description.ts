@@ -31,11 +31,14 @@ export type BatchFile = Of<typeof BatchFile>
 const ClonedPartition = object({ startOffset: natural, endOffset: natural }, { file: BatchFile })
 export type ClonedPartition = Of<typeof ClonedPartition>
 
-const ClonedTopic = object({
-  name: text(),
-  configs: mapOf(text()),
-  partitions: list(ClonedPartition),
-})
+const ClonedTopic = object(
+  {
+    name: text(),
+    configs: mapOf(text()),
+    partitions: list(ClonedPartition),
+  },
+  { replicationFactor: integer(undefined, 1) },
+)
 export type ClonedTopic = Of<typeof ClonedTopic>
 
 const ClonedGroup = object({

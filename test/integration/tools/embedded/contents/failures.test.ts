@@ -169,7 +169,7 @@ t.test('no rollback follows a restart after which clients can write', async (t) 
   await broker.topic('a').produce('before')
   await broker.reset()
   renameSync(join(directory, 'samsa-undo'), join(directory, 'samsa-undo.pending'))
-  writeFileSync(join(directory, 'samsa-loading'), '{"topics":["a"],"groups":[]}')
+  writeFileSync(join(directory, 'samsa-loading'), '{"topics":["a"],"ends":[],"groups":[]}')
   await broker.restart()
   await broker.topic('a').produce('after')
   await broker.close()
@@ -200,6 +200,54 @@ t.test('the same seed completes a killed load, and no start serves a part', asyn
   await plain.close()
   await t.rejects(startBroker({ directory: other, seed: CLONE }), /has had other records/)
   t.strictSame(await valuesOf(await start(t, { directory: other }), 'shop.orders'), ['later'])
+})
+
+t.test('the next start removes a killed seed from a topic that has other records', async (t) => {
+  const directory = temporaryDirectory(t)
+  const broker = await start(t, { directory })
+  await broker.topic('a').produce('mine')
+  await broker.topic('other').produce('kept')
+  const killed = killedAt(t, broker, directory, /__consumer_offsets-\d+.\d+\.log$/)
+  const seed = {
+    topics: { a: { records: [{ value: 'seeded' }] } },
+    groups: { g: { offsets: { a: 2 } } },
+  }
+  await broker.seed(seed)
+  const next = await start(t, { directory: killed })
+  t.strictSame(await valuesOf(next, 'a'), ['mine'])
+  await next.seed(seed)
+  t.strictSame(await valuesOf(next, 'a'), ['mine', 'seeded'])
+  t.strictSame(await valuesOf(next, 'other'), ['kept'])
+  await t.rejects(next.undoReset(), /Nothing to undo/)
+})
+
+t.test('a reset that removes nothing keeps the undo, also after a restart', async (t) => {
+  const seed = { topics: { a: { records: [{ value: 'seeded' }] } } }
+  for (const keepTopics of [false, true]) {
+    const directory = temporaryDirectory(t)
+    const first = await startBroker({ directory, seed })
+    await first.topic('a').produce('mine')
+    await first.reset({ keepTopics })
+    await first.reset({ keepTopics })
+    await first.close()
+    const second = await start(t, { directory, seed })
+    await second.reset({ keepTopics })
+    await second.undoReset()
+    t.strictSame(await valuesOf(second, 'a'), ['seeded', 'mine'])
+  }
+})
+
+t.test('after a restart, a reset saves the records that a later seed took over', async (t) => {
+  const directory = temporaryDirectory(t)
+  const first = await startBroker({ directory })
+  await first.topic('a').produce('mine')
+  await first.seed({})
+  await first.reset()
+  await first.close()
+  const second = await start(t, { directory })
+  await second.reset()
+  await second.undoReset()
+  t.strictSame(await valuesOf(second, 'a'), ['mine'])
 })
 
 t.test('a failed start leaves no records of its seeds', async (t) => {

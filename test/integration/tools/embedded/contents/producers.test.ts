@@ -2,6 +2,7 @@
 import t, { type Test } from 'tap'
 import { type RunningBroker, startBroker } from '../../../../../src/index.js'
 import { clientOf, producerOf } from '../../../../support/clients/kafkajs.js'
+import { freePort } from '../../../../support/ports.js'
 
 async function connect(t: Test, { bootstrapServers }: RunningBroker) {
   const producer = producerOf(clientOf(bootstrapServers), { idempotent: true })
@@ -54,4 +55,17 @@ t.test('a producer continues when its own earlier batches are restored', async (
     await send(name)
     t.strictSame(await stored(broker), ['fixture', name])
   }
+})
+
+t.test('a producer that outlives its broker does not share its id with a new one', async (t) => {
+  const port = await freePort()
+  const first = await start(t, { port })
+  const sendOld = await connect(t, first)
+  await sendOld('before')
+  await first.close()
+  const second = await start(t, { port })
+  const sendNew = await connect(t, second)
+  for (const value of ['new 0', 'new 1']) await sendNew(value)
+  await sendOld('old')
+  t.strictSame(await stored(second), ['new 0', 'new 1', 'old'])
 })

@@ -1,0 +1,36 @@
+import { ConfigResourceType } from '../../../metadata/config/resource.js'
+import type { LocalBrokers } from '../../diagnostics/local-broker.js'
+import type { Image } from '../image/image.js'
+import { contentDirectories, RESET_FILE } from '../nodes/content-files.js'
+import { jsonDigest } from '../seed/digests.js'
+import { resourceConfigs } from './capture.js'
+
+/** Returns a text that changes with the contents of a broker that has this image. */
+export function fingerprintOf({ services }: LocalBrokers, image: Image): string {
+  const { metadata } = services
+  const topics = image.topics.map(({ name, partitionCount, partitions }) => [
+    // A topic with the same id and the same offsets has the same records.
+    metadata.topicsByName.get(name)?.id,
+    partitionCount,
+    [...metadata.configs(ConfigResourceType.TOPIC, name)],
+    partitions.map(({ partition, logStartOffset, endOffset }) => [
+      partition,
+      logStartOffset,
+      endOffset,
+    ]),
+  ])
+  const configs = resourceConfigs(metadata).map((each) => ({ ...each, configs: [...each.configs] }))
+  return jsonDigest([topics, image.groups, image.shareGroups, configs])
+}
+
+export function readResetFingerprint(running: LocalBrokers): string | undefined {
+  const [directory] = contentDirectories(running)
+  return directory?.disk.readFile(`${directory.path}/${RESET_FILE}`)?.toString()
+}
+
+/** An outdated or damaged file matches no contents, so it needs no sync. @throws DiskError */
+export function writeResetFingerprint(running: LocalBrokers, fingerprint: string): void {
+  if (running.services.disk.isMemoryStore) return
+  for (const { disk, path } of contentDirectories(running))
+    disk.writeFile(`${path}/${RESET_FILE}`, Buffer.from(fingerprint))
+}
