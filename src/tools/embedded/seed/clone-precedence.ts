@@ -19,6 +19,8 @@ export function withClonesFirst(given: readonly LoadedSeed[]): OtherSeeds {
   const topics = new Set(clones.flatMap((each) => Object.keys(each.topics ?? {})))
   const groups = new Set(clones.flatMap((each) => Object.keys(each.groups ?? {})))
   const subjects = new Set(clones.flatMap(({ clone }) => clone.subjects.map(({ name }) => name)))
+  const others = given.filter((seed) => !isClone(seed))
+  const replaced = new Set(others.flatMap((seed) => namesIn(seed.topics, topics)))
   const seeds: LoadedSeed[] = [...clones]
   const warnings: string[] = []
   for (const [index, seed] of given.entries()) {
@@ -26,8 +28,8 @@ export function withClonesFirst(given: readonly LoadedSeed[]): OtherSeeds {
     seeds.push({
       ...seed,
       topics: without(seed.topics, topics),
-      groups: withoutOffsets(without(seed.groups, groups), topics),
-      shareGroups: withoutOffsets(without(seed.shareGroups, groups), topics),
+      groups: withoutOffsets(without(seed.groups, groups), replaced),
+      shareGroups: withoutOffsets(without(seed.shareGroups, groups), replaced),
       schemas: without(seed.schemas, subjects),
     })
     const ignored = [
@@ -67,7 +69,7 @@ const namesIn = (named: Named<unknown> | undefined, names: ReadonlySet<string>):
 const without = <T>(named: Named<T> | undefined, names: ReadonlySet<string>): Named<T> =>
   Object.fromEntries(Object.entries(named ?? {}).filter(([name]) => !names.has(name)))
 
-/** A seed's offsets in a cloned topic refer to other records. */
+/** A seed's offsets in a topic that a clone has replaced refer to other records. */
 function withoutOffsets<Group extends Partial<GroupSeed>>(
   groups: Named<Group>,
   topics: ReadonlySet<string>,

@@ -73,6 +73,12 @@ t.test('a startup clone wins in any order, and the other seeds supply the rest',
   }
 })
 
+t.test("a seed can give another group an offset in the clone's records", async (t) => {
+  const debug = { groups: { debug: { offsets: { 'shop.orders': { 0: 3 } } } } }
+  const broker = await start(t, { seed: [CLONE, debug] })
+  assertMatch(t, await broker.group('debug').offsets(), [{ offset: 3 }])
+})
+
 t.test('a clone wins on a running broker that has only seeds, as in the kits', async (t) => {
   const broker = await start(t, { controlPort: 0 })
   await broker.seed(PROJECT)
