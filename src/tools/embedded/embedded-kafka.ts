@@ -512,12 +512,7 @@ export abstract class EmbeddedKafka implements RunningBrokers {
   }
 
   async undoReset(): Promise<void> {
-    await this.#undo()
-  }
-
-  async #undo(): Promise<RestoreResult> {
-    await this.#checkLeaders('The copy of the current data', [...this.topics(), OFFSETS_TOPIC])
-    return this.content.undo()
+    await this.content.undo()
   }
 
   async #resetAndWarn(options?: ResetOptions): Promise<ResetResult> {
@@ -725,7 +720,7 @@ export abstract class EmbeddedKafka implements RunningBrokers {
       content: {
         seed: (seed) => this.#seeding.run(() => this.#addSeed(seed)),
         reset: (options) => this.#resetAndWarn(options),
-        undo: () => this.#undo(),
+        undo: () => this.content.undo(),
         restore: (snapshot) => this.content.restore(snapshot),
       },
       listings: this.#listings,

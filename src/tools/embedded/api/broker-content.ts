@@ -13,11 +13,12 @@ import {
   imageOfSeeds,
   MAX_BASELINE_BYTES,
   namesOf,
+  offlineAtSeed,
   type ScratchLoader,
   type SeededImage,
   tooLarge,
 } from '../contents/baseline.js'
-import { capture, recordBytes, resourceConfigs } from '../contents/capture.js'
+import { capture, recordBytes, resourceConfigs, unlessOffline } from '../contents/capture.js'
 import {
   fingerprintOf,
   readResetFingerprint,
@@ -322,8 +323,10 @@ export class BrokerContent {
   async #onlySeeds(): Promise<readonly LoadedSeed[] | undefined> {
     const { seeds } = this.#baseline
     if (seeds === undefined || this.#fingerprint === undefined) return undefined
-    const current = fingerprintOf(this.options.running(), await this.#capture())
-    return current === this.#fingerprint ? seeds : undefined
+    const current = await this.#capture().catch(unlessOffline)
+    const isUnchanged =
+      current && fingerprintOf(this.options.running(), current) === this.#fingerprint
+    return isUnchanged ? seeds : undefined
   }
 
   /**
@@ -412,8 +415,11 @@ export class BrokerContent {
       image,
       mode,
       undo: this.isUndoEnabled ? this.#undo : undefined,
-      isBaseline: (current) =>
-        [this.#fingerprint, this.#afterReset].includes(fingerprintOf(running(), current)),
+      isBaseline: (current) => {
+        const fingerprint = fingerprintOf(running(), current)
+        if (operation === 'reset' && fingerprint === this.#afterReset) return true
+        return fingerprint === this.#fingerprint
+      },
       // A waiting fetch receives the restored records immediately.
       beforeChange: () => deliveryWatch.evidence.clear(mode === 'replace' ? topics() : []),
     })
@@ -468,12 +474,14 @@ export class BrokerContent {
     const created = topics().filter((name) => !existing.has(name))
     const createdTopics = new Set([...this.#baseline.createdTopics, ...created])
     const fits = isInMemory || recordBytes(running(), topics()) <= MAX_BASELINE_BYTES
-    const copy = mayCopy && fits ? await toSnapshot(await this.#capture()) : undefined
+    const current = mayCopy && fits ? await this.#capture().catch(unlessOffline) : undefined
+    const copy = current && (await toSnapshot(current))
+    const unavailable = fits ? offlineAtSeed : tooLarge
     const runs = [...open.values()]
     this.#fingerprint = copy && fingerprintOf(running(), copy)
     this.#baseline = {
       ...this.#baseline,
-      contents: copy ? async () => ({ image: copy, open: runs }) : tooLarge,
+      contents: copy ? async () => ({ image: copy, open: runs }) : unavailable,
       ...(copy && namesOf(copy)),
       timeMs: nowMs(),
       createdTopics,

@@ -47,6 +47,13 @@ export type ScratchLoader = (
   initial: Image,
 ) => Promise<SeededImage<BrokerSnapshot>>
 
+export const offlineAtSeed: ImageSource = () =>
+  Promise.reject(
+    new TypeError(
+      'a partition was offline at the last seed. Start all brokers, and load a seed again',
+    ),
+  )
+
 export const tooLarge: ImageSource = () =>
   Promise.reject(new RestoreError('TOO_MUCH_TO_KEEP', TOO_LARGE))
 

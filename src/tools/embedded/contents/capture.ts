@@ -12,11 +12,14 @@ import {
   nextOffset,
   producerId,
 } from '../../../protocol/records/index.js'
+import { partitionName } from '../../../protocol/topic-partition.js'
 import { type Log, readIfRetained } from '../../../storage/log/log.js'
 import { committedOffsets, groupIds } from '../../admin/inspect/groups.js'
 import { transactionListing } from '../../admin/inspect/transactions.js'
+import { leaderState } from '../../diagnostics/inspect/leader-state.js'
 import { sharedPartitions } from '../../diagnostics/inspect/share-deliveries.js'
 import type { LocalBrokers } from '../../diagnostics/local-broker.js'
+import { IncompleteResultError } from '../checks/incomplete-result-error.js'
 import type {
   Image,
   ImageGroup,
@@ -50,12 +53,16 @@ export function recordBytes({ services }: LocalBrokers, topics: readonly string[
   return bytes
 }
 
-/** Describes a broker's contents. The slices read its logs, so copy them before these change. */
+/**
+ * Describes a broker's contents. The slices read its logs, so copy them before these change.
+ * @throws IncompleteResultError if a partition is offline
+ */
 export async function capture(
   running: LocalBrokers,
   names: readonly string[],
   hold: CleanupHold | undefined,
 ): Promise<Image> {
+  requireLeaders(running, names)
   await waitForCommitMarkers(running)
   const topics: ImageTopic[] = []
   for (const name of names) topics.push(await captureTopic(running, name, hold))
@@ -74,6 +81,24 @@ export async function capture(
   }
   const configs = resourceConfigs(running.services.metadata)
   return { topics, groups, shareGroups, configs, seedRecord: captureSeedRecord(running) }
+}
+
+/** @throws IncompleteResultError if a partition of the topics is offline */
+export function requireLeaders(running: LocalBrokers, names: readonly string[]): void {
+  for (const topic of names) {
+    for (const partition of running.services.metadata.topicsByName.get(topic)!.partitions.keys()) {
+      if (leaderState(running, topic, partition) !== 'offline') continue
+      throw new IncompleteResultError(
+        `${partitionName({ topic, partition })} has no reachable leader. Start the stopped brokers first`,
+      )
+    }
+  }
+}
+
+/** Handles the failure of a capture, for a caller that can do without it. */
+export function unlessOffline(error: unknown): undefined {
+  if (error instanceof IncompleteResultError) return undefined
+  throw error
 }
 
 /** A commit is acknowledged before its markers are written. Until then, the logs show an open transaction. */

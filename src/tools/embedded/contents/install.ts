@@ -11,7 +11,7 @@ import type { CleanupSettings } from '../seed/cleanup-defaults.js'
 import type { CleanupHold } from '../seed/cleanup-hold.js'
 import { cleanupSettings, stricterSettings, UNKNOWN_LIMIT } from '../seed/cleanup-settings.js'
 import { hasHadRecords, installSeedRecord } from '../seed/seed-tracker.js'
-import { resourceConfigs } from './capture.js'
+import { requireLeaders, resourceConfigs } from './capture.js'
 import { activeGroups, deleteGroups, writeGroups } from './group-state.js'
 import { writeRecords } from './partition-copy.js'
 import { shiftToLogEnds } from './shift-offsets.js'
@@ -53,6 +53,7 @@ export async function install(
   beforeChange: (bytes: number) => Promise<void> | void = () => {},
 ): Promise<void> {
   const { running } = target
+  if (mode === 'keep-topics') requireLeaders(running, target.topics())
   await beforeChange(await verify(running, image, mode === 'add' ? [] : target.topics()))
   const content = await PREPARATIONS[mode](target, image)
   await writeRecords(running, content)

@@ -16,7 +16,7 @@ import { activeGroups } from './group-state.js'
 import { type InstallTarget, install } from './install.js'
 
 const OWN_BROKER =
-  'Load the clone after a reset that does not keep the topics, or as the seed of a start with --memory or an empty data directory'
+  'Load the clone after a reset that does not keep the topics, or start a new broker with it: with samsa up --fresh, --memory or an empty data directory'
 
 export interface CloneTarget extends InstallTarget {
   registry(): Promise<SchemaRegistry>

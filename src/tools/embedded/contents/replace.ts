@@ -1,14 +1,14 @@
 // Replaces a broker's contents as one step. The previous contents are saved first, so that a failure can return to them.
 
 import { type Image, RestoreError } from '../image/image.js'
-import { capture } from './capture.js'
+import { capture, unlessOffline } from './capture.js'
 import { type InstallMode, type InstallTarget, install } from './install.js'
 import type { UndoStore } from './undo.js'
 
 const NO_SPACE_FOR_UNDO =
   'Cannot undo: the disk has too little space to save the current data, which would be lost. Free some space, or delete topics'
 
-/** `impossible` if the disk had no space for the previous contents; `unneeded` if nothing was lost. */
+/** `impossible` if the disk had no space, or a partition in memory was offline; `unneeded` if nothing was lost. */
 export type UndoState = 'kept' | 'unneeded' | 'impossible'
 
 export interface Replacement {
@@ -54,7 +54,13 @@ async function saveCurrent(
   reservedBytes: number,
 ): Promise<UndoState> {
   if (undo === undefined) return 'unneeded'
-  const current = await capture(running, topics(), hold)
+  // A test can reset a cluster that it has broken. Stored data is not deleted without its copy.
+  const mayOmit = running.services.disk.isMemoryStore && operation !== 'undo'
+  const current = await capture(running, topics(), hold).catch(mayOmit ? unlessOffline : undefined)
+  if (current === undefined) {
+    undo.settle()
+    return 'impossible'
+  }
   const isStaged = await undo.stage(current, reservedBytes)
   if (isBaseline(current)) return 'unneeded'
   if (isStaged) return 'kept'

@@ -9,7 +9,7 @@ import { contentDirectories, LOADING_FILE } from '../nodes/content-files.js'
 import type { LoadedSeed } from '../seed/loaded-seed.js'
 import { hasHadRecords } from '../seed/seed-tracker.js'
 import { SEED_TRANSACTIONAL_ID } from '../seed/seed-transactions.js'
-import { capture, capturePartition } from './capture.js'
+import { capture, capturePartition, unlessOffline } from './capture.js'
 import { deleteGroups } from './group-state.js'
 import { type InstallTarget, install } from './install.js'
 import { restorePending } from './replace.js'
@@ -114,7 +114,7 @@ export async function removeUnfinishedLoad(target: InstallTarget, undo: UndoStor
   await emptyTopics(target, load)
   const result = (await truncateTopics(target, load, undo))
     ? 'The loaded part was removed, so the same seed can be loaded again'
-    : 'A part of its records remains, because the disk has too little space to remove them'
+    : 'A part of its records remains, because the disk is full or a partition is offline'
   deleteRecord(running)
   const names = listed([...load.topics, ...load.ends.map(([name]) => name)], MAX_NAMED_TOPICS)
   const message = `The last run did not finish loading ${names}. ${result}`
@@ -153,7 +153,7 @@ async function abortSeededTransactions(target: InstallTarget, load: Load): Promi
   }
 }
 
-/** Installs a copy of all contents without the appended records. @returns false if the disk has no space for it */
+/** Installs a copy of all contents without the appended records. @returns false if that copy is impossible */
 async function truncateTopics(
   target: InstallTarget,
   load: Load,
@@ -164,7 +164,8 @@ async function truncateTopics(
     offsets.some((offset, index) => (running.log(name, index)?.logEndOffset ?? 0) > offset)
   const ends = new Map(load.ends.filter(hasGrown))
   if (ends.size === 0) return true
-  const current = await capture(running, target.topics(), target.hold)
+  const current = await capture(running, target.topics(), target.hold).catch(unlessOffline)
+  if (current === undefined) return false
   const topics: ImageTopic[] = []
   for (const topic of current.topics) {
     const partitions: ImagePartition[] = []

@@ -271,7 +271,7 @@ export const ResetResult = object(
     groups: list(text(), 'The removed groups.'),
     undo: oneOf(
       ['kept', 'unneeded', 'impossible'],
-      'impossible: the disk had no space for the previous state; unneeded: nothing was lost.',
+      'impossible: the disk was full, or a partition was offline; unneeded: nothing was lost.',
     ),
   },
   warningFields,

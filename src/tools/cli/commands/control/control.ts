@@ -149,7 +149,9 @@ function resetOutput(done: string, json: Of<typeof ResetResult>) {
   if (groups.length > 0) lines.push(`deleted groups: ${abbreviate(groups)}`)
   if (undo === 'kept') lines.push('run samsa reset --undo to restore the previous state')
   if (undo === 'impossible')
-    lines.push('the disk had no space to keep the previous state for --undo')
+    lines.push(
+      'the previous state was not kept for --undo: the disk was full, or a partition was offline',
+    )
   return { json, lines }
 }
 
