@@ -158,7 +158,9 @@ const scenarios = {
     const next = await transactional(`${topic}-fenced`).beginTransaction()
     await next.send({ messages: [{ topic: output, key: 'new', value: 'new' }] })
     await next.commit()
-    const fenced = await errorsOf(open.commit())
+    // The client first gets CONCURRENT_TRANSACTIONS if the markers of that commit are not written yet.
+    const errors = await errorsOf(open.commit())
+    const fenced = errors.filter((name) => name !== 'CONCURRENT_TRANSACTIONS')
     await plain.send({ messages: [{ topic: output, key: 'end', value: 'end' }] })
     const read = async (isolationLevel) => {
       const reader = consumerOf({

@@ -137,6 +137,23 @@ for (const [name, start] of Object.entries(STARTS)) {
   })
 }
 
+t.test('a directory keeps its clone after an old undo, and with overridden configs', async (t) => {
+  const clone = resolve('test/golden/clone-v1')
+  const configs = { 'min.compaction.lag.ms': 5, 'max.compaction.lag.ms': 100_000 }
+  const seed = [clone, { topics: { 'shop.orders': { configs } } }]
+  const options = { directory: temporaryDirectory(t), seed }
+  const first = await old.startBroker(options)
+  await first.topic('shop.orders').produce({ value: Buffer.from('later') })
+  const count = await first.topic('shop.orders').count()
+  await first.reset()
+  await first.close()
+  const second = await startBroker(options)
+  await second.undoReset()
+  await second.close()
+  const third = await closing(t, startBroker(options))
+  t.equal(await third.topic('shop.orders').count(), count)
+})
+
 t.test('a new broker restores a serialized snapshot', async (t) => {
   const { source, expected } = await startSource(t)
   const client = WireClient.to(source.bootstrapServers)

@@ -44,7 +44,10 @@ export async function produce(site: Site, g: Generator): Promise<void> {
   site.log(`${producer.name} writes [${values}] to ${topic}-${partition}${ageMs ? ', old' : ''}`)
   const isWritten = await unlessFenced(site, producer, async () => {
     const offset = await producer.send(topic, partition, values, Date.now() - ageMs)
-    const entries = site.model.change().topics.get(topic)!.partitions[partition]!
+    // A reset saves no open transaction, so these records are a change only when it ends.
+    if (owner === undefined) site.model.change()
+    else site.model.touch()
+    const entries = site.model.contents.topics.get(topic)!.partitions[partition]!
     const state = owner === undefined ? 'committed' : 'open'
     entries.push(
       ...values.map((value, i) => ({ value, state, owner, offset: offset + i }) as const),

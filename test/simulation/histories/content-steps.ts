@@ -15,6 +15,7 @@ import {
   imageOf,
   PARTITIONS,
   type PlainSeed,
+  withReplicasOf,
 } from './contents.js'
 import { DAY_MS, describeSeed, type Generator, TOPICS } from './generator.js'
 import { Model, type State, type Verdict } from './model.js'
@@ -90,7 +91,11 @@ export async function takeSnapshot(world: World, g: Generator): Promise<void> {
   world.log(`${name}${isSerialized ? ', through v8.serialize' : ''}`)
   const taken = await broker.snapshot()
   const value = isSerialized ? deserialize(serialize(taken)) : taken
-  world.snapshots.push({ name, value, contents: imageOf(model.contents) })
+  world.snapshots.push({
+    name,
+    value,
+    contents: withReplicasOf(model.brokers, imageOf(model.contents)),
+  })
   await site.check()
 }
 
@@ -103,7 +108,8 @@ export async function takeClone(world: World, g: Generator): Promise<void> {
     .map(([groupId]) => groupId)
   const startsAtGroups = g.chance(0.4)
   const name = `clone-${g.step}`
-  const clone = { name, contents: cloneOf(contents, topics, groups, startsAtGroups) }
+  const copy = cloneOf(contents, topics, groups, startsAtGroups)
+  const clone = { name, contents: withReplicasOf(world.model.brokers, copy) }
   const selection = [
     `--topics=${topics.join('|')}`,
     ...groups.map((groupId) => `--groups=${groupId}`),

@@ -123,6 +123,13 @@ export function imageOf(contents: Contents, reopened: readonly string[] = []): C
   return image
 }
 
+/** A single broker cannot choose a replication factor, so a copy of its topics gets the default of its cluster. */
+export function withReplicasOf(brokers: number, copy: Contents): Contents {
+  if (brokers > 1) return copy
+  for (const [name, topic] of copy.topics) copy.topics.set(name, { ...topic, replicas: Infinity })
+  return copy
+}
+
 /** Returns a copy for a cluster with this number of brokers. */
 export function fitted(contents: Contents, brokers: number): Contents {
   const copy = structuredClone(contents)

@@ -14,8 +14,8 @@ const EVENTS = [
   'refused clone',
 ]
 
-/** Clone replicas, offsets in a removed load, its transaction, and the start offsets of followers. */
-const FORMER_FAILURES = [32, 69, 159, 266]
+/** Clone replicas, offsets in a removed load, a restore's undo, a load's transaction, and the start offsets of followers. */
+const FORMER_FAILURES = [32, 69, 87, 159, 266]
 
 const { source, ranges } = selectSeeds({
   name: 'histories',

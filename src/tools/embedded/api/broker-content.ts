@@ -33,6 +33,7 @@ import {
   type UndoState,
   unchangedError,
 } from '../contents/replace.js'
+import { RestoreError } from '../contents/restore-error.js'
 import { FileUndo, MemoryUndo, type UndoStore } from '../contents/undo.js'
 import {
   appendWhole,
@@ -42,7 +43,7 @@ import {
 } from '../contents/unfinished-load.js'
 import type { RequestGate } from '../faults/request-gate.js'
 import type { StrictProfile } from '../faults/strict/strict-profile.js'
-import { EMPTY_IMAGE, groupIdsOf, type Image, RestoreError } from '../image/image.js'
+import { EMPTY_IMAGE, groupIdsOf, type Image } from '../image/image.js'
 import { type BrokerSnapshot, requireSnapshot, toSnapshot } from '../image/snapshot.js'
 import type { MovableClocks } from '../nodes/broker-clock.js'
 import { cancelRollback, contentDirectories } from '../nodes/content-files.js'
@@ -225,6 +226,8 @@ export class BrokerContent {
     const { metadata, config } = this.options.running().services
     const scratch = await this.options.startScratch([
       ...metadata.configs(ConfigResourceType.BROKER, ''),
+      // The start has checked the seeds, and the file of the rules can be gone.
+      ['samsa.topic.rules', ''],
       ['log.retention.ms', config.topicConfig(new Map()).text('retention.ms')!],
     ])
     try {
@@ -304,7 +307,10 @@ export class BrokerContent {
     const { running, topics } = this.options
     const target = this.#target()
     const earlier = await this.#onlySeeds()
-    if (earlier === undefined || (await findConflict(target, seed)) === undefined) {
+    const mayReplace =
+      earlier !== undefined &&
+      !Object.keys(seed.topics ?? {}).some((name) => this.#baseline.clonedTopics.has(name))
+    if (!mayReplace || (await findConflict(target, seed)) === undefined) {
       return this.#add(seed, async () => {
         await loadWhole(target, [seed], () => addClone(target, seed))
         return []
@@ -445,6 +451,7 @@ export class BrokerContent {
       registry,
       fenceProducer: (transactionalId) => serverFaults.fenceProducer(transactionalId),
       onRemoved: (group) => removedMembers.add(group),
+      isUsable,
       isServing: () => this.#hasBegun && isUsable(),
     }
   }

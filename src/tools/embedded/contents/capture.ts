@@ -144,10 +144,13 @@ export async function captureTopic(
   const configs = new Map(services.metadata.configs(ConfigResourceType.TOPIC, name))
   const { replicas, removingReplicas } = topic.partitions.get(0)!
   const keptUnder = hold?.settingsOf(running, name) ?? [cleanupSettings(services, configs)]
+  const hasNoChoice =
+    services.metadata.brokers.size === 1 &&
+    services.config.current.get('default.replication.factor') === 1
   return {
     name,
     partitionCount: topic.partitions.size,
-    replicationFactor: replicas.length - removingReplicas.length,
+    replicationFactor: hasNoChoice ? undefined : replicas.length - removingReplicas.length,
     configs,
     keptUnder: partitions.length > 0 ? keptUnder : [],
     partitions,

@@ -35,6 +35,8 @@ export interface InstallTarget {
   fenceProducer(transactionalId: string): Promise<unknown>
   /** Reports the removal of a group's members. */
   onRemoved(group: GroupDescription): void
+  /** Tests whether the brokers run, and have not failed. */
+  isUsable(): boolean
   /** Tests whether clients can write once the current change has ended. */
   isServing(): boolean
 }

@@ -6,7 +6,7 @@ import type { LocalBrokers } from '../../diagnostics/local-broker.js'
 import { missingVersions, registerCopies } from '../../record-io/schemas/schema-copy.js'
 import type { SchemaRegistry } from '../../schema-registry/registry.js'
 import type { Image } from '../image/image.js'
-import { FOREVER } from '../seed/clone/clone-seed.js'
+import { NO_CLEANUP } from '../seed/clone/clone-seed.js'
 import { clusterDirectoryOf, protectDirectory } from '../seed/data-protection.js'
 import { DeclaredState } from '../seed/declared-state.js'
 import { type ClonedSeed, locateIn } from '../seed/loaded-seed.js'
@@ -71,8 +71,9 @@ function loadedTopics(running: LocalBrokers, record: SeedRecord, seed: ClonedSee
     if (seeded !== undefined)
       return seeded.records?.digest === digest && seeded.records?.isComplete !== false
     // The library of release 0.10.0 recorded nothing but the configs of a clone.
-    const lag = metadata.configs(ConfigResourceType.TOPIC, name).get('min.compaction.lag.ms')
-    return lag === FOREVER && olderTopicIds.includes(metadata.topicsByName.get(name)!.id)
+    const configs = metadata.configs(ConfigResourceType.TOPIC, name)
+    const isOlder = olderTopicIds.includes(metadata.topicsByName.get(name)!.id)
+    return isOlder && Object.keys(NO_CLEANUP).every((config) => configs.has(config))
   }
   const loaded = new Set<string>()
   for (const [name, { digest }] of new DeclaredState([seed]).topics) {

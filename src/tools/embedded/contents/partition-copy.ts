@@ -1,6 +1,5 @@
 // Writes an image's batches to the logs at their own offsets.
 
-import type { ReplicaManager } from '../../../broker/replica-manager.js'
 import {
   baseOffset,
   batchesOf,
@@ -37,7 +36,7 @@ export async function writeRecords(running: LocalBrokers, { topics }: Image): Pr
   await Promise.all(copies.map((copy) => commit(running, copy)))
   const trimmed = copies.filter(({ logStartOffset }) => logStartOffset > 0)
   if (trimmed.length === 0) return
-  await Promise.all(trimmed.map((copy) => waitForFollowersToTrim(running, copy)))
+  for (const copy of trimmed) trimFollowers(running, copy)
   await Promise.all(running.each.map(({ logs }) => logs.checkpointStartOffsets()))
 }
 
@@ -87,7 +86,9 @@ function runsForOneSegment(batches: Buffer): Buffer[] {
 async function commit(running: LocalBrokers, copy: PartitionCopy): Promise<void> {
   const partition = running.partition(copy.topic, copy.partition)
   const { log } = partition
-  const replicas = leadersReplicas(running, copy)
+  const { replicas } = running.each.find(
+    ({ logs }) => logs.log(copy.topic, copy.partition) === log,
+  )!
   // Ignore a timeout, so that a cluster that a test has left broken can still be reset.
   await new Promise((resolve) => {
     replicas.whenCommitted(partition, log.logEndOffset, REPLICATION_TIMEOUT_MS, resolve)
@@ -95,23 +96,14 @@ async function commit(running: LocalBrokers, copy: PartitionCopy): Promise<void>
   if (copy.logStartOffset > log.logStartOffset) log.advanceLogStartOffset(copy.logStartOffset)
 }
 
-async function waitForFollowersToTrim(running: LocalBrokers, copy: PartitionCopy): Promise<void> {
-  const partition = running.partition(copy.topic, copy.partition)
-  const isTrimmed = (): boolean => partition.leadership.lowWatermark >= copy.logStartOffset
-  await new Promise((resolve) => {
-    leadersReplicas(running, copy).whenReached(
-      partition,
-      isTrimmed,
-      REPLICATION_TIMEOUT_MS,
-      resolve,
-    )
-  })
-}
-
-function leadersReplicas(
-  running: LocalBrokers,
-  { topic, partition }: PartitionCopy,
-): ReplicaManager {
-  const log = running.log(topic, partition)
-  return running.each.find(({ logs }) => logs.log(topic, partition) === log)!.replicas
+/** The in-sync followers would receive the start offset only at the end of their long poll. */
+function trimFollowers(running: LocalBrokers, { topic, partition }: PartitionCopy): void {
+  const { highWatermark, logStartOffset } = running.partition(topic, partition).log
+  const { leader, isr } = running.services.metadata.topicsByName
+    .get(topic)!
+    .partitions.get(partition)!
+  for (const { nodeId, replicas } of running.each) {
+    if (nodeId === leader || !isr.includes(nodeId)) continue
+    replicas.partition(topic, partition).followLeader(highWatermark, logStartOffset)
+  }
 }

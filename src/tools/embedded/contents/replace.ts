@@ -1,8 +1,9 @@
 // Replaces a broker's contents as one step. The previous contents are saved first, so that a failure can return to them.
 
-import { type Image, RestoreError } from '../image/image.js'
+import type { Image } from '../image/image.js'
 import { capture, unlessOffline } from './capture.js'
 import { type InstallMode, type InstallTarget, install } from './install.js'
+import { RestoreError } from './restore-error.js'
 import type { UndoStore } from './undo.js'
 
 const NO_SPACE_FOR_UNDO =
@@ -44,7 +45,7 @@ export async function replace(target: InstallTarget, replacement: Replacement): 
 
 export function unchangedError(operation: Replacement['operation'], cause: unknown): RestoreError {
   if (cause instanceof RestoreError) return cause
-  const message = `Cannot ${operation}: ${(cause as Error).message}. The data is unchanged`
+  const message = `Cannot ${operation}: ${(cause as Error).message.replace(/\.$/, '')}. The data is unchanged`
   return new RestoreError('CANNOT_RESTORE', message, { cause })
 }
 
@@ -72,15 +73,15 @@ async function saveCurrent(
 
 /** @returns whether the previous contents are back */
 async function rollBack(target: InstallTarget, undo: UndoStore | undefined): Promise<boolean> {
+  if (undo === undefined) return false
   try {
-    return undo !== undefined && (await restorePending(target, undo))
+    if (target.isUsable()) return await restorePending(target, undo)
   } catch (error) {
-    // The next start of a stopped or failed broker tries again.
-    if (!target.isServing()) return false
     target.running.services.logger.error({ err: error }, 'Failed to roll back. Undo the reset')
-    undo!.settle()
-    return false
   }
+  // The next start of a stopped or failed broker finds a pending file.
+  if (target.isUsable() || target.running.services.disk.isMemoryStore) undo.settle()
+  return false
 }
 
 export async function restorePending(target: InstallTarget, undo: UndoStore): Promise<boolean> {

@@ -80,7 +80,7 @@ function endOffsets(running: LocalBrokers, topic: string): number[] {
 }
 
 async function whileRecorded<T>(
-  { running, isServing }: InstallTarget,
+  { running, isUsable, isServing }: InstallTarget,
   load: Load,
   task: () => Promise<T>,
   remove: (() => Promise<void>) | undefined,
@@ -92,7 +92,8 @@ async function whileRecorded<T>(
   try {
     result = await task()
   } catch (error) {
-    const isRemoved = await remove?.().then(
+    const removal = isUsable() ? remove?.() : undefined
+    const isRemoved = await removal?.then(
       () => true,
       () => false,
     )

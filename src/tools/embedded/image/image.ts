@@ -83,15 +83,3 @@ export async function mapSlices<From extends Slices, To extends Slices>(
   }
   return { ...image, topics }
 }
-
-/** Thrown if a reset, a restore or an undo cannot be done. */
-export class RestoreError extends Error {
-  constructor(
-    readonly code: 'NOTHING_TO_UNDO' | 'TOO_MUCH_TO_KEEP' | 'CANNOT_RESTORE',
-    message: string,
-    options?: ErrorOptions,
-  ) {
-    super(message, options)
-    this.name = code === 'CANNOT_RESTORE' ? 'RestoreError' : 'UndoError'
-  }
-}

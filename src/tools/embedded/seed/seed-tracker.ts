@@ -139,16 +139,16 @@ export function openHistory(record: SeedRecord, running: LocalBrokers): SeedHist
 }
 
 /** Returns the record of the seeds from which a broker's contents came, for an image of those contents. */
-export function captureSeedRecord(running: LocalBrokers): string | undefined {
+export function captureSeedRecord(running: LocalBrokers): string {
   const record = new SeedRecord(running)
-  if (record.history === undefined) return undefined
+  if (record.history === undefined) return ''
   openHistory(record, running)
   return record.toText()
 }
 
 /**
  * Takes over the record of an installed image, whose topics have new ids.
- * @param text the result of {@link captureSeedRecord}
+ * @param text the result of {@link captureSeedRecord}. An image of release 0.10.0 has none, and keeps the broker's
  * @throws DiskError
  */
 export function installSeedRecord(
@@ -156,16 +156,16 @@ export function installSeedRecord(
   text: string | undefined,
   keepsSchemas: boolean,
 ): void {
-  if (text === undefined) return
   const record = new SeedRecord(running)
   const given = new SeedRecord(running, text)
-  const { topics, subjects, groups } = given.history!
+  if (given.history === undefined) return
+  const { topics, subjects, groups } = given.history
   const idOf = (name: string) => running.services.metadata.topicsByName.get(name)?.id
-  const addedClones = given.history!.addedClones?.map((each) => {
+  const addedClones = given.history.addedClones?.map((each) => {
     return { ...each, topicId: idOf(each.topic) }
   })
   for (const [name, topic] of topics) {
-    topic.id = idOf(name)
+    topic.id = idOf(name) ?? topic.id
     topic.projectConfigs ??= record.history?.topics.get(name)?.projectConfigs ?? []
   }
   const history = openHistory(record, running)

@@ -100,7 +100,10 @@ async function cloneFrom(
       createdAt: new Date(call.clock.now()).toISOString(),
       topics: [...groupBy(copied, ({ range }) => range.topic)].map(([name, own]) => ({
         name,
-        replicationFactor: selected.replicationFactors.get(name)!,
+        // A single broker has no choice.
+        ...(brokers.nodeIds.length > 1 && {
+          replicationFactor: selected.replicationFactors.get(name)!,
+        }),
         configs: selected.topics.get(name)!.configs ?? {},
         partitions: own.map(({ stored }) => stored),
       })),

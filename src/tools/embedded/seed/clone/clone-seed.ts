@@ -15,9 +15,9 @@ import {
 } from './description.js'
 
 const MAX_DESCRIPTION_MIB = 256
-export const FOREVER = '9223372036854775807'
+const FOREVER = '9223372036854775807'
 /** They cover both policies, because a broker setting can select the policy. */
-const NO_CLEANUP = {
+export const NO_CLEANUP = {
   'retention.ms': '-1',
   'retention.bytes': '-1',
   'min.compaction.lag.ms': FOREVER,

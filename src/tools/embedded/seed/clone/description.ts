@@ -17,7 +17,7 @@ import { COMPATIBILITY_LEVELS, SCHEMA_TYPES } from '../../../schema-registry/mod
 
 export const DESCRIPTION_FILE = 'clone.json'
 export const CLONE_FORMAT = 'samsa-clone'
-export const CLONE_VERSION = 1
+export const CLONE_VERSION = 2
 
 const natural = integer(undefined, 0)
 

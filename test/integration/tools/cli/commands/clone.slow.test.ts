@@ -449,7 +449,7 @@ t.test('an incomplete or damaged clone is refused before the broker changes', as
       /does not match its checksum/,
       (at) => writeFileSync(at(LOG), readFileSync(at(LOG)).fill(7, 65, 66)),
     ],
-    [/format version 2, .* Upgrade samsa/, edit('"version": 1', '"version": 2')],
+    [/format version 3, .* Upgrade samsa/, edit('"version": 1', '"version": 3')],
     [/damaged: clone.json: .*name/, edit(`"${LOG}"`, `"../${LOG}"`)],
     [
       /shop.orders-0 are damaged: they end at offset 8, not 9/,

@@ -98,7 +98,10 @@ t.test('a terminal gets readable lines that fit, and a pipe the stored text', as
       text.split('\n').every((each) => textWidth(each) <= 80),
       text,
     )
-    t.match(text, /\n {2}value: {3}{"customer": "José 김"}\n {2}headers: version=1.10, type=a=b\n/)
+    t.match(
+      text,
+      /\n {2}value: {3}{"customer": "José 김"}\n {2}headers: version=1.10, type=a=b(\n|$)/,
+    )
     t.match(text, /key: 42 \(integer\) .* match: key as integer\n/)
     t.match(notices[0], /truncated; for all of it, use --json/)
     t.equal(notices.length, 1)

@@ -304,6 +304,23 @@ t.test('a restore stops if the undo cannot be written, unless the disk is full',
   await t.rejects(broker.undoReset(), /Nothing to undo/)
 })
 
+t.test('a disk that fails ends a restore and a load, and the undo has the data', async (t) => {
+  const records = [{ value: 'seeded' }]
+  const broker = await start(t, { controlPort: 0, seed: { topics: { a: { records } } } })
+  const snapshot = await broker.snapshot()
+  await broker.topic('a').produce('mine')
+  broker.faults.diskFull()
+  await t.rejects(broker.restore(snapshot))
+  await broker.faults.clear()
+  await broker.restart()
+  await broker.undoReset()
+  t.strictSame(await valuesOf(broker, 'a'), ['seeded', 'mine'])
+
+  const large = Array.from({ length: 30 }, () => ({ value: 'x'.repeat(100_000) }))
+  const seed = { topics: { large: { records: large } } }
+  await t.rejects(startBroker({ memoryBytes: 2_000_000, seed }))
+})
+
 t.test('a damaged undo file changes nothing', async (t) => {
   const directory = temporaryDirectory(t)
   const broker = await start(t, { directory })

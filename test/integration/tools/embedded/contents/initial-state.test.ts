@@ -1,4 +1,6 @@
 // A clone is the initial state, and an image brings its own replicas, clean-up and seed digests.
+import { rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import { type RunningBroker, startBroker, startCluster } from '../../../../../src/index.js'
 import { parseCommandLine } from '../../../../../src/tools/cli/program.js'
@@ -124,6 +126,23 @@ t.test('a clone enables the registry in a container, unless it is turned off', a
   t.equal(broker.schemaRegistry, undefined)
 })
 
+t.test('a second clone does not replace the first', async (t) => {
+  const broker = await start(t, { seed: CLONE })
+  await t.rejects(broker.seed(CLONE), /has had other records/)
+})
+
+t.test('a reset does not need the file of the topic rules', async (t) => {
+  const rules = join(temporaryDirectory(t), 'rules.yaml')
+  writeFileSync(rules, '{}')
+  const seed = { topics: { a: { records: [{ value: 'seeded' }] } } }
+  const options = { directory: temporaryDirectory(t), seed, config: { 'samsa.topic.rules': rules } }
+  await (await startBroker(options)).close()
+  const broker = await start(t, options)
+  rmSync(rules)
+  await broker.reset()
+  t.strictSame(await valuesOf(broker, 'a'), ['seeded'])
+})
+
 t.test('a directory refuses another clone, and an unrelated trimmed topic', async (t) => {
   const directory = temporaryDirectory(t)
   const first = await startBroker({ directory })
@@ -176,6 +195,8 @@ t.test('replication factors are kept, as far as there are brokers', async (t) =>
   const single = await start(t, {})
   await single.restore(snapshot)
   t.strictSame(factors(single), [1, 1, 1])
+  await cluster.restore(await single.snapshot())
+  t.strictSame(factors(cluster), [3, 3, 3], 'a single broker has no choice')
 })
 
 t.test("a broker's stricter defaults delete no restored record", async (t) => {
