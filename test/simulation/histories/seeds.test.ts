@@ -15,7 +15,7 @@ const EVENTS = [
 ]
 
 /** Clone replicas, offsets in a removed load, a restore's undo, a load's transaction, and the start offsets of followers. */
-const FORMER_FAILURES = [32, 69, 87, 159, 266]
+const FORMER_FAILURES = [32, 69, 87, 159, 266, 778]
 
 const { source, ranges } = selectSeeds({
   name: 'histories',

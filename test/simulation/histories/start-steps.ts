@@ -184,5 +184,7 @@ export async function killReplacement(world: World, g: Generator): Promise<void>
   for (const { contents } of started) endTransactions(contents, 'aborted')
   site.disturbProducers()
   await site.check(started, true)
+  const isReset = 'keepTopics' in replacement
+  if (isReset && model.contents === started[0]!.contents) model.unchangedSince = 'other'
   await disownSeedTransactions(world)
 }

@@ -1,5 +1,6 @@
 // Writes an image's batches to the logs at their own offsets.
 
+import { KafkaError } from '../../../protocol/errors.js'
 import {
   baseOffset,
   batchesOf,
@@ -104,6 +105,11 @@ function trimFollowers(running: LocalBrokers, { topic, partition }: PartitionCop
     .partitions.get(partition)!
   for (const { nodeId, replicas } of running.each) {
     if (nodeId === leader || !isr.includes(nodeId)) continue
-    replicas.partition(topic, partition).followLeader(highWatermark, logStartOffset)
+    try {
+      replicas.partition(topic, partition).followLeader(highWatermark, logStartOffset)
+    } catch (error) {
+      // A follower that is truncating its log takes the start offset from its next fetch.
+      if (!(error instanceof KafkaError)) throw error
+    }
   }
 }
