@@ -261,7 +261,10 @@ export function addClone(
     contents.topics.set(name, { ...topic, replicas, origin: clone.name })
   }
   for (const [groupId, commits] of groups) {
-    if (skipped.groups.has(groupId)) continue
-    for (const commit of commits) setCommit(contents, groupId, commit)
+    for (const commit of commits) {
+      // An existing group keeps its progress in the topics that are loaded already.
+      if (skipped.groups.has(groupId) && skipped.topics.has(commit.topic)) continue
+      setCommit(contents, groupId, commit)
+    }
   }
 }

@@ -22,6 +22,7 @@ import { capture, recordBytes, resourceConfigs, unlessOffline } from '../content
 import {
   fingerprintOf,
   readResetFingerprint,
+  resetFingerprint,
   writeResetFingerprint,
 } from '../contents/fingerprint.js'
 import { type InstallMode, install } from '../contents/install.js'
@@ -119,7 +120,7 @@ export class BrokerContent {
   #baseline: Baseline
   /** The result of {@link fingerprintOf} when the contents last were exactly those of the baseline. */
   #fingerprint: string | undefined
-  /** The same after the last reset of any kind. Another reset then removes nothing, and keeps the undo. */
+  /** The result of {@link resetFingerprint} after the last reset. Another reset then removes nothing, and keeps the undo. */
   #afterReset: string | undefined
   #startupSeeds: readonly LoadedSeed[] = []
   #hasBegun = false
@@ -371,13 +372,14 @@ export class BrokerContent {
     this.#baseline = { ...this.#baseline, open }
     for (const run of open) await this.#transactions().write(run)
     if (open.length > 0) this.records.restored(groupIdsOf(image))
-    if (this.isUndoEnabled) await this.#noteReset()
+    if (this.isUndoEnabled) await this.#noteReset(image)
     return replaced
   }
 
-  async #noteReset(): Promise<void> {
+  async #noteReset(image: Image): Promise<void> {
     const running = this.options.running()
-    this.#afterReset = this.#fingerprint ?? fingerprintOf(running, await this.#capture())
+    const fingerprint = this.#fingerprint ?? fingerprintOf(running, await this.#capture())
+    this.#afterReset = resetFingerprint(fingerprint, image)
     // Later seeds, and the records that they have taken over, are no part of the next run's baseline.
     if (this.#baseline.seeds === this.#startupSeeds)
       writeResetFingerprint(running, this.#afterReset)
@@ -423,8 +425,8 @@ export class BrokerContent {
       undo: this.isUndoEnabled ? this.#undo : undefined,
       isBaseline: (current) => {
         const fingerprint = fingerprintOf(running(), current)
-        if (operation === 'reset' && fingerprint === this.#afterReset) return true
-        return fingerprint === this.#fingerprint
+        if (fingerprint === this.#fingerprint) return true
+        return operation === 'reset' && resetFingerprint(fingerprint, image) === this.#afterReset
       },
       // A waiting fetch receives the restored records immediately.
       beforeChange: () => deliveryWatch.evidence.clear(mode === 'replace' ? topics() : []),

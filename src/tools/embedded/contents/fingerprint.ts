@@ -23,6 +23,15 @@ export function fingerprintOf({ services }: LocalBrokers, image: Image): string 
   return jsonDigest([topics, image.groups, image.shareGroups, configs])
 }
 
+/** Combines a fingerprint with the image of a reset, because a later run can have other seeds. */
+export function resetFingerprint(fingerprint: string, { topics }: Image): string {
+  const ends = topics.map(({ name, partitions }) => [
+    name,
+    partitions.map((each) => each.endOffset),
+  ])
+  return jsonDigest([fingerprint, ends])
+}
+
 export function readResetFingerprint(running: LocalBrokers): string | undefined {
   const [directory] = contentDirectories(running)
   return directory?.disk.readFile(`${directory.path}/${RESET_FILE}`)?.toString()

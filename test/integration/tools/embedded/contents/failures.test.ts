@@ -237,6 +237,20 @@ t.test('a reset that removes nothing keeps the undo, also after a restart', asyn
   }
 })
 
+t.test("a reset saves the records of an earlier run's seed", async (t) => {
+  const directory = temporaryDirectory(t)
+  const first = await startBroker({
+    directory,
+    seed: { topics: { a: { records: [{ value: 'seeded' }] } } },
+  })
+  await first.reset()
+  await first.close()
+  const second = await start(t, { directory })
+  await second.reset()
+  await second.undoReset()
+  t.strictSame(await valuesOf(second, 'a'), ['seeded'])
+})
+
 t.test('after a restart, a reset saves the records that a later seed took over', async (t) => {
   const directory = temporaryDirectory(t)
   const first = await startBroker({ directory })
